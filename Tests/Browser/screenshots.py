@@ -80,7 +80,7 @@ def first_run(camera, household):
     camera.press("Add a set")
     camera.take("empty-editor")
     camera.dialog("folder", "Add a folder")
-    camera.press("Friends")
+    camera.press("Members")
     camera.dialog("invite", "Invite")
     camera.press("Invite")
     camera.type("Name", "garden")
@@ -140,7 +140,7 @@ def play(household):
         camera.press("Backups")
         camera.press("Back up documents now")
         camera.sees("Failed")
-        camera.press("Friends")
+        camera.press("Members")
         camera.sees("Offline")
         camera.tour("trouble", skipped=("editor",))
 

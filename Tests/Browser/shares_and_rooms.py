@@ -31,7 +31,7 @@ def play(browser, household):
     browser.press("Verify")
     browser.until("/proof/.test(document.querySelector('dialog .notice.loss')?.innerText)", "a file that is no proof is refused")
     browser.press("Cancel")
-    browser.press("Friends")
+    browser.press("Members")
     browser.press("Quota: mira")
     browser.type("Space on this machine", "3 GiB")
     browser.press("Save")

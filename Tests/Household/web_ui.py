@@ -119,10 +119,10 @@ class Life:
     def the_first_machine_starts_a_network(self):
         self.hub = self._install("hub")
         self.user.press("Start a new network")
-        self.user.type("Space for your friends' backups", "plenty")
+        self.user.type("Space for other members' backups", "plenty")
         self.user.press("Start")
         self.user.sees("plenty.*is not a size")
-        self.user.type("Space for your friends' backups", "20 GB")
+        self.user.type("Space for other members' backups", "20 GB")
         self.user.press("Start")
         self._write_down("hub")
 
@@ -137,7 +137,7 @@ class Life:
         self.user.type("Invitation", invitation)
         self.user.press("Join")
         self._write_down("garden")
-        self._visit(self.hub, "Friends")
+        self._visit(self.hub, "Members")
         self.user.sees("garden.*Stores for you")
 
     def both_schedule_a_set(self):
@@ -176,7 +176,7 @@ class Life:
 
     def the_member_is_lost_and_recovered(self):
         self.garden.destroy()
-        self._visit(self.hub, "Friends")
+        self._visit(self.hub, "Members")
         self.user.press("Manage garden")
         self.user.press("Replace machine: garden")
         self._invitation()
@@ -207,10 +207,10 @@ class Life:
         self._restore(self.hub)
 
     def a_member_is_removed_with_the_password(self):
-        self.user.press("Friends")
+        self.user.press("Members")
         self.user.press("Manage garden")
         self.user.press("Remove: garden")
-        self.user.press("Remove even if it has the only copy of some of my data")
+        self.user.press("Remove even if it has the only replica of some of my data")
         self.user.press("Remove")
         self.user.confirm()
         self.user.sees("Removal of garden Done")

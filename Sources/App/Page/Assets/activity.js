@@ -72,7 +72,7 @@ export function eventsView(query) {
 export function databasesAndLogs() {
   const { databases, logs, now } = overview;
   return [
-    databases.length > 0 && card("Databases", table(["Database", "Size", "Backed up", "Restore test"], databases.map((one) => [
+    databases.length > 0 && card("Databases", table(["Database", "Size", "Backed up", "Drill"], databases.map((one) => [
       one.path, bytes(one.bytes), relative(one.takenAt, now), one.problem ?? (one.drilledAt ? relative(one.drilledAt, now) : "not yet")]))),
     logs.length > 0 && card("Event logs", table(["Log", "Events", "Not uploaded yet"], logs.map((one) => [one.name, one.events, one.waiting]))),
   ];

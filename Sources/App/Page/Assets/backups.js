@@ -34,7 +34,7 @@ function setFacts(set) {
     ["Last backup", set.lastAt ? relative(set.lastAt, now) : "never"],
     ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
-    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "friend")}` : "this machine"],
+    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "holder")}` : "this machine"],
     [`Schedule (${overview.timeZone})`, set.schedule ?? "none"],
     ["Keeps", set.keeps ?? "all snapshots"],
   ]);
@@ -77,7 +77,7 @@ async function failedFiles(name) {
 
 /** @type {(snapshot: Snapshot) => Promise<void>} */
 async function forget({ id, createdAt, files }) {
-  const text = `The snapshot of ${date(createdAt)} has ${count(files, "file")}. Those that are in no other snapshot will be deleted from your friends' machines.`;
+  const text = `The snapshot of ${date(createdAt)} has ${count(files, "file")}. Those that are in no other snapshot will be deleted from your holders.`;
   /** @type {Outcome} */
   const outcome = await ask("Forget this snapshot?", h("p", {}, text), "Forget", () => act("forget", { snapshots: [id] }));
   if (outcome.problem) showOutcome("Forgotten", outcome);

@@ -75,5 +75,5 @@ function channelLine({ name, values, hasCommands }) {
 /** @type {(channels: Section[]) => HTMLElement} */
 export function channelsCard(channels) {
   return card("Notifications", channels.length ? h("ul.list", {}, channels.map(channelLine))
-    : quiet("Nobody is told when a backup fails or a friend's disk dies. Add a way to reach you."), button("Add a notification", addChannel));
+    : quiet("Nobody is told when a backup fails or a holder's disk dies. Add a way to reach you."), button("Add a notification", addChannel));
 }

@@ -48,11 +48,11 @@ export function dayStrip(days) {
   const cells = days.map((record, index) => {
     const ago = days.length - 1 - index;
     const online = record.presence === undefined ? "" : `, online ${Math.round(record.presence * 100)} %`;
-    const lost = record.failures ? `, ${count(record.failures, "copy", "copies")} lost` : "";
+    const lost = record.failures ? `, ${count(record.failures, "replica")} lost` : "";
     return h(`span.${dayTone(record)}`, { title: `${ago ? `${count(ago, "day")} ago` : "Today"}: ${count(record.proofs, "proof")}${online}${lost}` });
   });
   const sum = (/** @type {string} */ tone) => count(days.filter((record) => dayTone(record) === tone).length, "day");
-  const label = `Proofs passed on ${sum("good")}, mostly offline on ${sum("attention")}, copies lost on ${sum("loss")}`;
+  const label = `Proofs passed on ${sum("good")}, mostly offline on ${sum("attention")}, replicas lost on ${sum("loss")}`;
   return h("div", {}, h("div.strip", { role: "img", "aria-label": label }, cells),
     h("div.ends", {}, h("span", {}, `${days.length} days ago`), h("span", {}, "today")));
 }
@@ -66,7 +66,7 @@ const AGES = [["age-1", "under a week", 0, 7], ["age-2", "1 to 2 weeks", 7, 14],
  */
 export function ageBar(ages) {
   const sums = AGES.map(([, , from, to]) => ages.slice(from, to).reduce((sum, one) => sum + one, 0));
-  const texts = AGES.map(([, label], index) => `${label}: ${count(sums[index], "copy", "copies")}`);
+  const texts = AGES.map(([, label], index) => `${label}: ${count(sums[index], "replica")}`);
   const parts = AGES.map(([tone], index) => {
     const part = h(`span.${tone}`, { title: texts[index] });
     part.style.flexGrow = String(sums[index]);
@@ -80,6 +80,6 @@ export function legends() {
   const legend = (/** @type {string} */ title, /** @type {[string, string, ...unknown[]][]} */ keys) =>
     h("p.legend", {}, h("b", {}, title), keys.map(([tone, label]) => h("span", {}, h(`i.${tone}`), label)));
   return h("div.legends", {},
-    legend("Availability", [["good", "proofs passed"], ["note", "online, no proof due"], ["attention", "mostly offline"], ["loss", "copies lost"], ["none", "no record"]]),
+    legend("Availability", [["good", "proofs passed"], ["note", "online, no proof due"], ["attention", "mostly offline"], ["loss", "replicas lost"], ["none", "no record"]]),
     legend("Age of proofs", AGES));
 }

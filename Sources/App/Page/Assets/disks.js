@@ -62,7 +62,7 @@ async function addStore(isBucket) {
   const disks = isBucket ? [] : (await loadDisks()).filter((disk) => !disk.isSystem);
   /** @type {{ warnings: string[] }} */
   const { warnings } = await ask(isBucket ? "Add a bucket" : "Add a disk", [
-    quiet("It gets a complete copy of your backups, which the recovery phrase alone can open."),
+    quiet("It gets a complete replica of your backups, which the recovery phrase alone can open."),
     isBucket ? [bucketFields(), bucketTraffic()] : diskField("Disk", disks),
     input("Name", "name", { required: true, value: isBucket ? "cloud" : "usb" }),
   ], "Add", (answers) => act("stores/add", { name: answers.text("name"), store: storeOf(answers) }));
@@ -80,7 +80,7 @@ export function addStoreButtons() {
 /** @type {() => Promise<void>} */
 export async function moveFriendsData() {
   const disks = (await loadDisks()).filter((disk) => disk.suitsFriends);
-  await ask("Move your friends' data", [
+  await ask("Move other members' data", [
     h("p", {}, "The node keeps serving while it copies. It deletes the old copy once it has read the new one back."),
     diskField("New disk", disks),
   ], "Move", (answers) => act("friends-data/move", { disk: diskOf(answers) }));

@@ -27,7 +27,7 @@ export const audit = work("Audit now", "audit", "the audit has started");
 export const drill = work("Test a restore", "drill", "the restore drill has started");
 export const resume = work("Resume", "resume", "background work has resumed");
 const heal = work("Repair now", "heal", "the repair has started");
-const [friends, settings, sharing] = [link("Open Friends", "friends"), link("Open Settings", "settings"), link("Open Sharing", "sharing")];
+const [friends, settings, sharing] = [link("Open Members", "friends"), link("Open Settings", "settings"), link("Open Sharing", "sharing")];
 
 /** @type {Remedy} */
 const accept = (_, { accepts: set }) => set !== undefined && button("This is intended", async () => {

@@ -25,7 +25,7 @@ function loadMembers() {
 async function invite(replaced) {
   /** @type {Invitation} */
   const { report, qr, warnings } = await ask(replaced ? `Replace the machine of ${replaced.name}` : "Invite a friend", [
-    replaced ? h("p", {}, "When the new machine joins, the old one is locked out, and your copies on it are replaced.")
+    replaced ? h("p", {}, "When the new machine joins, the old one is locked out, and your replicas on it are replaced.")
       : input("Name", "name", { required: true, placeholder: "garden" }, "What you will call their machine."),
     choice("How will you pass the code on?", "kind", [
       ["spoken", "By phone or in person", "A short code, valid for ten minutes and one attempt."],
@@ -34,7 +34,7 @@ async function invite(replaced) {
     act("members/invite", { name: replaced?.name ?? answers.text("name"), isTicket: answers.text("kind") === "ticket", replaces: Boolean(replaced) }));
   const state = h("div", { role: "status" }, quiet(`Waiting for ${report.name}. The code is valid until ${date(report.expiresAt)}.`));
   const closed = show(`Invitation for ${report.name}`,
-    h("p", {}, `On the setup page of the other machine, choose “${replaced ? "Recover a lost machine" : "Join a friend"}” and enter:`),
+    h("p", {}, `In the web UI of the other machine, choose “${replaced ? "Recover a lost machine" : "Join a friend"}” and enter:`),
     copyable(`${report.address} ${report.code}`), qrCode(qr, "The invitation as a QR code"),
     report.otherAddresses && quiet(`If the address does not work, try ${report.otherAddresses.join(" or ")}.`),
     warnings.map((warning) => notice("attention", h("p", {}, prose(warning)), h("p", {}, h("a", { href: address("settings") }, "Open the network settings")))), state);
@@ -78,13 +78,13 @@ async function rename(name) {
 function remove(name) {
   return ask(`Remove ${name}?`, [
     h("p", {}, `Your data is first moved off that machine. Then ${name} is locked out, and cannot reach their own backups here any more.`),
-    option("Remove even if it has the only copy of some of my data", "force"),
+    option("Remove even if it has the only replica of some of my data", "force"),
   ], "Remove", (answers) => start("members/remove", { name, force: answers.has("force") }, `removing ${name}`));
 }
 
 /** @type {(name: string) => Promise<void>} */
 async function declareLost(name) {
-  const text = "Your copies on it stop counting, and are replaced on other machines. If it comes back, they count again.";
+  const text = "Your replicas on it stop counting, and are replaced on other machines. If it comes back, they count again.";
   await showOutcome("Declared lost", await ask(`Declare ${name} lost?`, h("p", {}, text), "Declare lost", () => act("members/lost", { name })));
   await loadOverview();
 }
@@ -127,14 +127,14 @@ function ownStorage() {
   if (!holder) return null;
   const drain = async () => {
     const days = input("Days that they have", "days", { type: "number", min: 0, max: 366, value: 14, required: true });
-    await showOutcome("Draining", await ask("Drain this machine?", [h("p", {}, "Your friends are asked to move their data elsewhere. Nothing is deleted before they have."), days],
+    await showOutcome("Draining", await ask("Drain this machine?", [h("p", {}, "Other members are asked to move their data elsewhere. Nothing is deleted before they have."), days],
       "Drain", (answers) => act("drain", { withinSeconds: Number(answers.text("days")) * DAY })));
     await loadOverview();
   };
   return card("Stored on this machine", [
     h("progress", { max: Math.max(1, holder.capacityBytes), value: holder.storedBytes, "aria-label": "Space used" }),
     quiet(`${bytes(holder.storedBytes)} of ${bytes(holder.capacityBytes)}; there is room for ${bytes(holder.freeBytes)} more.`),
-    holder.leavesAt && notice("attention", `Your friends were asked to move their data away by ${date(holder.leavesAt)}.`),
+    holder.leavesAt && notice("attention", `Other members were asked to move their data away by ${date(holder.leavesAt)}.`),
   ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : button("Drain…", drain)));
 }
 
@@ -161,7 +161,7 @@ function repairTokens() {
   return [
     given.length > 0 && card("Who repairs while you are away", table(["Delegate", "Repair token", "Covers"],
       given.map((token) => [token.name, validity(token), coverage(token)]))),
-    held.length > 0 && card("Repairs for others", table(["Owner", "Repair token", "Last seen", "Copies restored", "Chunks not repaired"],
+    held.length > 0 && card("Repairs for others", table(["Owner", "Repair token", "Last seen", "Replicas restored", "Chunks not repaired"],
       held.map((token) => [token.name, validity(token), relative(Math.min(token.ownerSeenAt, now), now), `${token.restored}`, `${token.unrepaired}`]))),
   ];
 }
@@ -185,7 +185,7 @@ function invitations({ invited = [] }) {
 /** @type {() => Promise<void>} */
 async function startNetwork() {
   const settings = await loadSettings();
-  await ask("Start a network", [h("p", {}, "This opens a port for the machines that you invite. They get copies of your existing backups."),
+  await ask("Start a network", [h("p", {}, "This opens a port for the machines that you invite. They get replicas of your existing backups."),
     input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })],
   "Start", (answers) => save("settings", { values: { "broker.listen": [`0.0.0.0:${answers.text("port")}`] } }, settings));
   redraw();
@@ -193,8 +193,8 @@ async function startNetwork() {
 
 /** @type {() => Promise<void>} */
 async function joinNetwork() {
-  await ask("Join a friend", [h("p", {}, "This machine keeps its backups and its recovery phrase. Your new friends get copies of those backups."),
-    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Friends, with Invite. The link of an open network works too.")],
+  await ask("Join a friend", [h("p", {}, "This machine keeps its backups and its recovery phrase. The other members get replicas of those backups."),
+    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Members, with Invite. The link of an open network works too.")],
   "Join", (answers) => act("members/join", { invitation: answers.text("invitation") }));
   await applied();
   redraw();
@@ -205,15 +205,15 @@ export async function friendsView() {
   // A node on a broker that is run by hand has no list of members.
   const members = access.isSignedIn ? await loadMembers().catch(() => null) : null;
   const isHost = Boolean(members && !members.isHere);
-  const lead = members?.isHere ? "Only the machine that started the network can invite and remove friends." : "The machines that store your backups, and whose backups you store.";
+  const lead = members?.isHere ? "Only the machine that started the network can invite and remove members." : "The machines that store your backups, and whose backups you store.";
   return [
-    heading("Friends", lead, access.isSignedIn && (isHost ? !members?.friends.length : overview.status.owner?.isAlone) && button("Join a friend", joinNetwork),
+    heading("Members", lead, access.isSignedIn && (isHost ? !members?.friends.length : overview.status.owner?.isAlone) && button("Join a friend", joinNetwork),
       access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
     members && invitations(members),
     live(() => [
       workCard((title) => title.startsWith("Removal")),
       overview.friends.length ? [overview.friends.map((friend) => friendCard(friend, isHost)), legends()]
-        : !overview.status.strangers?.isStranger && emptyState("friends", "No friends yet", "Friends keep copies of your backups off site. Invite a friend's NAS, or a second one of your own."),
+        : !overview.status.strangers?.isStranger && emptyState("friends", "No other members yet", "Members keep replicas of your backups off site. Invite a friend's NAS, or a second one of your own."),
       cluster(),
       repairTokens(),
       ownStorage(),

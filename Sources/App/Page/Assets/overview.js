@@ -23,11 +23,11 @@ function nextSteps() {
   return [
     access.isPhraseUnchecked && findingLine("attention", "Your copy of the recovery phrase has not been checked.",
       "Without it, a lost machine cannot be recovered.", button("Show the phrase", showPhrase)),
-    !access.hasPassword && findingLine("note", "This page has no password yet.",
+    !access.hasPassword && findingLine("note", "The web UI has no password yet.",
       "With one, you stay signed in, and need no link from the terminal.", button("Set a password", changePassword)),
     !friends.length && !status.owner?.stores && !status.strangers?.copies && findingLine("note", "No other machine stores your data yet.", null, link("friends", "Invite a friend"), addStoreButtons()),
     status.owner?.quorum === 1 && friends.length > 1 && status.owner.chunksInPieces === 0 &&
-      findingLine("note", `You have ${friends.length} friends, but keep only one copy of your data.`, null, link("settings", "Raise it in Settings")),
+      findingLine("note", `The network has ${friends.length} other members, but you keep only one replica of your data.`, null, link("settings", "Raise it in Settings")),
     status.owner && !status.owner.sets.length && findingLine("note", "No backups are scheduled.", null, link("backups/edit", "Choose folders")),
     isSilent && Boolean(status.owner?.sets.length) && findingLine("note", "Nobody is told when a backup fails.", null, link("settings", "Add a notification")),
   ].filter(Boolean);
@@ -56,8 +56,8 @@ function figures() {
   const offline = friends.filter((friend) => friend.silentSeconds !== undefined).length;
   return h("div.tiles", {},
     owner && tile("backups", "Your backups", bytes(owner.sealedBytes), `${count(owner.snapshots, "snapshot")}, ${count(owner.sets.length, "set")}`),
-    tile("friends", "Friends", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
-    holder && tile("friends", "Stored for friends", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
+    tile("friends", "Members", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
+    holder && tile("friends", "Stored for members", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
     holder?.bucket && tile("friends", "Bucket reads this month", bytes(holder.bucket.auditedBytes + holder.bucket.scrubbedBytes),
       `audits and scrubs of ${holder.bucket.address}${holder.bucket.limitBytes ? `; limit ${bytes(holder.bucket.limitBytes)}` : ""}`));
 }
@@ -66,7 +66,7 @@ function figures() {
 function storeState({ state, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks }) {
   if (problem) return "Needs attention";
   if (isReadOnly) return "Only read";
-  const age = isCurrent ? "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete copy yet";
+  const age = isCurrent ? "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
   if (state === "unplugged" || state === "ejected") return `${state === "ejected" ? "Ejected" : "Unplugged"}; ${age}`;
   if (!isCurrent) return `Catching up; ${count(lackingChunks, "chunk")} to go`;
   return mayUnplug ? "Up to date; can be unmounted" : "Up to date";

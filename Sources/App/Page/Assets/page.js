@@ -34,7 +34,7 @@ let turn = 0;
 
 /** @type {(name: string) => string} */
 function titled(name) {
-  return name[0].toUpperCase() + name.slice(1);
+  return name === "friends" ? "Members" : name[0].toUpperCase() + name.slice(1);
 }
 
 /** @type {() => void} */

@@ -74,7 +74,7 @@ export async function restoreSelections(name, selections) {
     onlyIf("where", ["folder"], await folderField(settings, "restored", "The files keep their full paths below it.")),
     choice("If a different file is already there", "existing", [
       ["keep", "Keep it", "Only missing files are restored."], ["overwrite", "Replace it", "It is kept aside, so that you can undo this."]]),
-    settings.helperFolders && !access.hasPassword && notice("attention", "A restore needs this page's password. Set one under Settings first."),
+    settings.helperFolders && !access.hasPassword && notice("attention", "A restore needs the web UI's password. Set one under Settings first."),
     owner && notice("note", `The restore helper is not installed. The node can write only where the user ${owner} may, and the restored files will belong to that user.`),
   ], "Continue", async (answers) => {
     const target = answers.text("where") === "original" ? "/" : answers.exact("target");

@@ -31,7 +31,7 @@ async function confirmUploads(route, change) {
   if (!isRedundancy || !["settings", "sets/edit"].includes(route)) return;
   /** @type {{ uploads?: string }} */
   const { uploads } = await act("settings/preview", change);
-  if (uploads) await ask("Upload more copies?", h("p", {}, `After this change, ${uploads}.`), "Save", () => Promise.resolve());
+  if (uploads) await ask("Upload more replicas?", h("p", {}, `After this change, ${uploads}.`), "Save", () => Promise.resolve());
 }
 
 /**
@@ -41,7 +41,7 @@ async function confirmUploads(route, change) {
 export async function submit(route, change, base) {
   const fresh = await loadSettings();
   if (affected(fresh, change) !== affected(base, change)) {
-    throw new ApiError({ message: "this was changed by someone else meanwhile; nothing was saved", hint: "reload the page to see that change, then make yours again" }, 409);
+    throw new ApiError({ message: "this was changed by someone else meanwhile; nothing was saved", hint: "reload the web UI to see that change, then make yours again" }, 409);
   }
   await confirmUploads(route, change);
   await act(route, { ...change, revision: fresh.revision });

@@ -111,10 +111,10 @@ function redundancyFields(old, vaults) {
   const copies = [1, 2, 3, 4, 5, 6, 7, 8].filter((number) => number > usual || String(number) === old.quorum[0]).map(String);
   const names = new Set([old.vault[0], "default", ...vaults.map((vault) => vault.name)]);
   return [
-    select("Copies", "quorum", [["0", `As in Settings (${usual})`], ...copies.map((number) => [number])], old.quorum[0],
-      `Each is on a different machine. You have ${count(overview.friends.length, "friend")}.`),
+    select("Replicas", "quorum", [["0", `As in Settings (${usual})`], ...copies.map((number) => [number])], old.quorum[0],
+      `Each is on a different machine. The network has ${count(overview.friends.length, "other member")}.`),
     more("Erasure coding and vault", h("div.columns", {},
-      input("Erasure coding", "pieces", { value: old.pieces?.[0], placeholder: "As in Settings" }, "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. “none” stores full copies."),
+      input("Erasure coding", "pieces", { value: old.pieces?.[0], placeholder: "As in Settings" }, "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. “none” stores full replicas."),
       select("Vault", "vault", [...names].map((name) => [name]), old.vault[0], "Whose keys encrypt this set."))),
   ];
 }

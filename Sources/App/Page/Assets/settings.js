@@ -20,20 +20,20 @@ const GROUPS = {
     { key: "limits.up", label: "Upload limit", help: RATES, none: "unlimited", kind: "list" },
     { key: "limits.down", label: "Download limit", help: RATES, none: "unlimited", kind: "list" },
   ],
-  "Space for friends": [
+  "Space for members": [
     { key: "holder.capacity", label: "Capacity", help: "The most that this machine stores for others, such as 500 GB.", kind: "size" },
-    { key: "holder.grant", label: "Default quota", help: "For each friend who has no quota of their own. 0 means no limit.", none: "no limit", kind: "size" },
+    { key: "holder.grant", label: "Default quota", help: "For each member that has no quota of its own. 0 means no limit.", none: "no limit", kind: "size" },
     { key: "holder.reserve_free", label: "Always keep free", help: "The node refuses data that would leave less than this on the disk.", kind: "size" },
   ],
   Redundancy: [
-    { key: "owner.quorum", label: "Copies of your data", help: "1 to 8, each on a different machine." },
-    { key: "owner.pieces", label: "Erasure coding", help: "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. Leave it empty for full copies.", none: "off" },
-    { key: "node.label", label: "Site name", help: "Give all machines in one building the same name. Copies then go to other sites first.", none: "none" },
+    { key: "owner.quorum", label: "Replicas of your data", help: "1 to 8, each on a different machine." },
+    { key: "owner.pieces", label: "Erasure coding", help: "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. Leave it empty for full replicas.", none: "off" },
+    { key: "node.label", label: "Site name", help: "Give all machines in one building the same name. Replicas then go to other sites first.", none: "none" },
   ],
   Network: [
-    { key: "broker.public_host", label: "Address in invitations", help: "The name or address at which friends reach the machine that started the network.", none: "automatic" },
+    { key: "broker.public_host", label: "Address in invitations", help: "The name or address at which members reach the machine that started the network.", none: "automatic" },
     { key: "links.map_ports", label: "Forward ports by UPnP", help: "Asks the router to open Quloud's ports to the internet.", kind: "flag" },
-    { key: "page.hosts", label: "Other names of this page", help: "One per line, such as the name of a reverse proxy. Without its name, you cannot open this page there.", none: "none", kind: "list" },
+    { key: "page.hosts", label: "Other names of the web UI", help: "One per line, such as the name of a reverse proxy. Without its name, you cannot open the web UI there.", none: "none", kind: "list" },
   ],
 };
 
@@ -67,11 +67,11 @@ function lanLine({ values, overridden }) {
   const next = isOpen ? `http://127.0.0.1:${port}/` : `https://${overview.host}.local:${port}/`;
   const toggle = async () => {
     if (!isOpen && !access.hasPassword) throw new Error("set a password first");
-    const text = isOpen ? "This page will be reachable only on the machine itself, or through SSH." : "Other machines will reach this page over HTTPS. Browsers warn once about its certificate, which the node makes itself.";
+    const text = isOpen ? "The web UI will be reachable only on the machine itself, or through SSH." : "Other machines will reach the web UI over HTTPS. Browsers warn once about its certificate, which the node makes itself.";
     const changes = { "page.listen": [`${isOpen ? "127.0.0.1" : "0.0.0.0"}:${port}`], "page.own_certificate": isOpen ? [] : ["true"] };
-    await ask(isOpen ? "Close this page to the network?" : "Open this page to the network?", h("p", {}, text), "Continue",
+    await ask(isOpen ? "Close the web UI to the network?" : "Open the web UI to the network?", h("p", {}, text), "Continue",
       async () => submit("settings", { values: changes }, await loadSettings()));
-    await show("This page is moving", h("p", {}, "Sign in again at ", h("a", { href: next }, next), isOpen ? "." : ", or use the machine's address instead of its name."));
+    await show("The web UI is moving", h("p", {}, "Sign in again at ", h("a", { href: next }, next), isOpen ? "." : ", or use the machine's address instead of its name."));
   };
   return settingRow("Access from the local network", isOpen ? "on" : "off",
     overridden.includes("page.listen") ? quiet("Set by the environment") : button(isOpen ? "Turn off" : "Turn on", toggle));
@@ -96,7 +96,7 @@ export async function settingsView() {
     channelsCard(settings.channels),
     card("Disks and buckets", h("ul.list", {},
       overview.status.owner?.stores?.map((store) => settingRow(`Your store ${store.name}`, store.place)),
-      settings.friendsFolder && overview.status.holder && settingRow("Your friends' data", afterJobs(async () => (await loadSettings()).friendsFolder), button("Move", moveFriendsData, { "aria-label": "Move your friends' data" }))),
+      settings.friendsFolder && overview.status.holder && settingRow("Other members' data", afterJobs(async () => (await loadSettings()).friendsFolder), button("Move", moveFriendsData, { "aria-label": "Move other members' data" }))),
     overview.status.owner && addStoreButtons()),
     Object.entries(GROUPS).map(([title, group]) => card(title, h("ul.list", {}, group.map((setting) => settingLine(setting, settings))))),
     card("Security", h("ul.list", {},

@@ -46,7 +46,7 @@ export async function setupWizard() {
 
 /** @type {() => void} */
 function passwordStep() {
-  step("Welcome to Quloud", quiet("First, choose the password for this page. Whoever knows it can read every file on this machine."),
+  step("Welcome to Quloud", quiet("First, choose the password for the web UI. Whoever knows it can read every file on this machine."),
     form(passwordFields(), "Continue", async (answers) => {
       await setPassword(answers);
       chooseStep();
@@ -59,7 +59,7 @@ function chooseStep() {
   const way = (name, title, text, next) =>
     h("button.way", { onclick: () => enterStep(next) }, icon(name), h("span", {}, h("span.title", {}, title), h("span.help", {}, text)));
   step("Set up this machine", machine.warning && problemBox(machine.warning),
-    way("backups", "Back up to a disk", "A USB disk, or a second disk in this machine. You can add friends later.", diskStep),
+    way("backups", "Back up to a disk", "A USB disk, or a second disk in this machine. You can back up to friends later.", diskStep),
     way("sharing", "Back up to a bucket", "S3-compatible storage, such as Backblaze B2 or Garage.", bucketStep),
     way("add", "Start a new network", "This is the first machine. You invite the others afterwards.", createStep),
     way("friends", "Join a friend", "You have an invitation to an existing network.", joinStep),
@@ -74,32 +74,32 @@ function machineFields() {
     input("Name of this machine", "name", { value: machine.name, required: true, placeholder: "nas" }, "Shown in snapshots and notifications."),
     // A container knows only its own address, which no other machine can reach.
     machine.isInContainer && input("Address of this machine", "address", { value: isLocal ? "" : location.hostname, required: true },
-      "Where the other machines reach it. For friends outside your home network, use a public name."),
+      "Where the other machines reach it. For members outside your home network, use a public name."),
   ];
 }
 
 /** @type {() => Child} */
 function storageFields() {
-  const copies = [["1", "1 copy: I have one other machine"], ["2", "2 copies: I have two"], ["3", "3 copies: I have three or more"]];
+  const copies = [["1", "1 replica: I have one other machine"], ["2", "2 replicas: I have two"], ["3", "3 replicas: I have three or more"]];
   const usable = disks.filter((disk) => disk.suitsFriends && !disk.isSystem);
   const gigabytes = Math.max(1, Math.min(100, Math.floor((machine.freeBytes ?? Infinity) / 2e9)));
   return [
-    select("Copies of your data", "copies", copies, "1", "Each copy is on a different machine. Raise this under Settings as friends join."),
-    usable.length > 0 && diskField("Disk for your friends' backups", usable, ["own", "Beside the node's own data", "You can move them later, under Settings."]),
-    input("Space for your friends' backups", "capacity", { value: `${gigabytes} GB`, required: true }),
+    select("Replicas of your data", "copies", copies, "1", "Each replica is on a different machine. Raise this under Settings as members join."),
+    usable.length > 0 && diskField("Disk for other members' backups", usable, ["own", "Beside the node's own data", "You can move them later, under Settings."]),
+    input("Space for other members' backups", "capacity", { value: `${gigabytes} GB`, required: true }),
   ];
 }
 
 /** @type {() => Child} */
 function lanField() {
   // On plain HTTP, the node listens only on its own machine.
-  return location.protocol === "https:" && option("Allow this page on the local network", "lan", { checked: true },
+  return location.protocol === "https:" && option("Allow the web UI on the local network", "lan", { checked: true },
     "Over HTTPS, with your password. Otherwise it is reachable only on the machine itself, or through SSH.");
 }
 
 /** @type {(isHost: boolean) => Child} */
 function routerFields(isHost) {
-  return more("Friends outside your home network",
+  return more("Members outside your home network",
     isHost && !machine.isInContainer && input("Public name or address", "publicHost", { placeholder: "hub.example" }, "What invitations will name. Forward port 4222 to this machine."),
     option("Ask the router to forward the ports (UPnP)", "mapsPorts", {}, "This opens them to the internet."));
 }
@@ -131,7 +131,7 @@ function createStep() {
 /** @type {() => void} */
 function joinStep() {
   setupForm("Join a friend", "join", "Join", [
-    invitationField("The address and the code. Your friend gets them under Friends, with Invite."),
+    invitationField("The address and the code. Your friend gets them under Members, with Invite."),
     machineFields(), storageFields(), lanField(), routerFields(false)]);
 }
 
@@ -140,7 +140,7 @@ function linkStep() {
   setupForm("Join an open network", "join", "Join", [
     input("Link", "invitation", { required: true, placeholder: "quloud://hub.example:4222/…" }, "Keep it with your recovery phrase: a recovery needs both. Joining may take a minute."),
     option("Join under a pseudonym", "pseudonymous", {}, "This machine can then only back up, and never join a friend. You cannot choose this later."),
-    input("Copies of your data", "copies", { type: "number", min: 1, max: 8, value: 3, required: true }, "Each is with a different stranger, but several strangers may be one person."),
+    input("Replicas of your data", "copies", { type: "number", min: 1, max: 8, value: 3, required: true }, "Each is with a different stranger, but several strangers may be one person."),
     lanField()]);
 }
 
@@ -148,8 +148,8 @@ function linkStep() {
 function recoverStep(hasJoined) {
   const role = [
     choice("What was the lost machine?", "role", [
-      ["member", "It had joined a friend", "Ask that friend to choose Replace machine beside its name under Friends."],
-      ["host", "It started the network", "This machine needs the address that the lost one had, so that your friends find it."],
+      ["member", "It had joined a friend", "Ask that friend to choose Replace machine beside its name under Members."],
+      ["host", "It started the network", "This machine needs the address that the lost one had, so that the other members find it."],
       ["disk", "It backed up to a disk", "Your own, or one that a friend has handed back. Nothing is written to it."],
       ["bucket", "It backed up to a bucket", "You need an access key for it."]]),
     onlyIf("role", ["disk"], diskField("Disk", disks.filter((disk) => !disk.isSystem))),
@@ -219,7 +219,7 @@ function conclude(setup) {
     // It may have started by itself, and moved.
     await post("setup/finish").catch(() => {});
     if (!nextAddress) return enter();
-    step("This machine is set up", h("p", {}, "As you chose, this page is now reachable only on the machine itself, at ", h("code", {}, nextAddress), "."));
+    step("This machine is set up", h("p", {}, "As you chose, the web UI is now reachable only on the machine itself, at ", h("code", {}, nextAddress), "."));
   };
   if (phrase && problem) {
     return step("The store was not added", problemBox(problem), quiet("The node itself is set up."),
@@ -243,7 +243,7 @@ function phraseStep(phrase, finish, isMoving) {
       // Where the page has moved, the overview asks for the check again.
       await (isMoving ? post("phrase/checked").catch(() => {}) : started().then(() => post("phrase/checked")));
       await finish();
-    }, button("Show the words again", () => phraseStep(phrase, finish, isMoving))));
+    }, button("Show the phrase again", () => phraseStep(phrase, finish, isMoving))));
   };
   step("Write down your recovery phrase", phraseView(phrase),
     row(button("I have written it down", checkStep, { class: "primary" }), printButton(phrase)));

@@ -33,7 +33,7 @@ async function trust({ name, trustees, needed }) {
   const names = new Set([...overview.friends.flatMap((friend) => friend.name ?? []), ...trustees]);
   await conclude("Trustees", await ask(`Trustees of ${name}`, [
     quiet("Each holds a part of the key. Enough of them together can read the vault, and give its key to those whom you entitle."),
-    group("Friends", [...names].map((one) => option(one, "trustee", { value: one, checked: trustees.includes(one) }))),
+    group("Members", [...names].map((one) => option(one, "trustee", { value: one, checked: trustees.includes(one) }))),
     input("How many are needed", "needed", { type: "number", min: 1, value: needed || undefined, placeholder: "More than half" }),
   ], "Save", (answers) => act("vaults/trust", { vault: name, trustees: answers.list("trustee"), needed: Number(answers.text("needed")) || undefined })));
 }

@@ -36,7 +36,7 @@ async function changeDoor({ door }) {
 async function changeOffer() {
   const settings = await loadSettings();
   await ask("Space for strangers", [
-    h("p", {}, "You cannot know what they store. They get only space that is left after the whole capacity for friends, which you can lower under Settings."),
+    h("p", {}, "You cannot know what they store. They get only space that is left after the whole capacity for members, which you can lower under Settings."),
     input("For all together", "capacity", { value: settings.values["strangers.capacity"][0], required: true },
       "With 0, they are asked to move their data, which is then deleted."),
     input("For each", "grant", { value: settings.values["strangers.grant"][0], required: true }),
@@ -46,8 +46,8 @@ async function changeOffer() {
 
 /** @type {(isOn: boolean) => Promise<void>} */
 async function changeStoring(isOn) {
-  const text = isOn ? "Copies for which you have too few friends will go to strangers. Several of them may be one person."
-    : "What only strangers have is first copied to your friends, which may take long.";
+  const text = isOn ? "Replicas for which there are too few members will go to strangers. Several of them may be one person."
+    : "What only strangers have is first copied to other members, which may take long.";
   await ask(isOn ? "Store with strangers?" : "Stop storing with strangers?", h("p", {}, text), "Continue", async () => {
     if (!isOn) await act("strangers/spare", {});
     await saveChanged({ "strangers.store": [`${isOn}`] }, await loadSettings());
@@ -57,8 +57,8 @@ async function changeStoring(isOn) {
 
 /** @type {(name: string) => Promise<void>} */
 async function expel(name) {
-  await ask(`Expel ${name}?`, [h("p", {}, "It can no longer reach its backups, and others lose the copies that it holds."),
-    option("Expel even if it has the only copy of some of my data", "force")],
+  await ask(`Expel ${name}?`, [h("p", {}, "It can no longer reach its backups, and others lose the replicas that it holds."),
+    option("Expel even if it has the only replica of some of my data", "force")],
   "Expel", (answers) => act("strangers/expel", { name, force: answers.has("force") }));
   redraw();
 }
@@ -78,7 +78,7 @@ export async function strangersCard(members) {
   const isHost = Boolean(members && !members.isHere);
   const mayTakePart = !isHost || Boolean(door);
   const doorText = door ? `${door.isOpen ? "anybody may join" : "closed to new strangers"}; ${door.count} of ${door.countMax}` : "off";
-  const copiesText = copies ? `${copies.withStrangers} with strangers, ${copies.withFriends} with friends` : "off";
+  const copiesText = copies ? `${copies.withStrangers} with strangers, ${copies.withFriends} with members` : "off";
   const { now, status } = overview;
   const holders = status.owner?.holders.filter(({ name }) => name?.startsWith("stranger-")) ?? [];
   return card("Strangers", [
@@ -87,7 +87,7 @@ export async function strangersCard(members) {
     h("ul.list", {},
       isHost && settingRow("Open network", doorText, button("Change", () => changeDoor(strangers), { "aria-label": "Change: Open network" })),
       mayTakePart && !isPseudonymous && settingRow("Space for strangers", offerText(strangers), button("Change", changeOffer, { "aria-label": "Change: Space for strangers" })),
-      mayTakePart && status.owner && settingRow("Your copies with strangers", copiesText, !isStranger && button(copies ? "Turn off" : "Turn on", () => changeStoring(!copies)))),
+      mayTakePart && status.owner && settingRow("Your replicas with strangers", copiesText, !isStranger && button(copies ? "Turn off" : "Turn on", () => changeStoring(!copies)))),
     holders.length > 0 && table(["Stores for you", "Size", "Last seen"], holders.map(({ name, sealedBytes, lastSeen }) => [name, bytes(sealedBytes), relative(Math.min(lastSeen, now), now)])),
     door?.link && [h("h3.label", {}, "The link for joining"), copyable(door.link)],
     door?.warning && notice("attention", prose(door.warning)),
