@@ -100,9 +100,9 @@ def play(household):
 
 def strangers_see(browser, address):
     browser.open(address)
-    browser.sees("Everything is on 3 peers")
+    browser.sees("Everything is on 3 holders")
     text = browser.text()
-    for section, name in (("Backups", "documents"), ("Friends", "lena"), ("Restore", "no password yet")):
+    for section, name in (("Backups", "documents"), ("Members", "lena"), ("Restore", "no password yet")):
         browser.press(section)
         browser.sees(name)
         text += browser.text()
@@ -114,7 +114,7 @@ def strangers_see(browser, address):
     time.sleep(0.5)
     browser.send("Emulation.setScriptExecutionDisabled", value=False)
     headline = browser.until("document.querySelector('h1')?.innerText", "the page is there again")
-    check("Everything is on 3 peers" in headline, "it can be read without a script")
+    check("Everything is on 3 holders" in headline, "it can be read without a script")
 
 
 def names_that_lead_here(browser, port):
@@ -143,7 +143,7 @@ def friends_are_let_in(browser, address, code):
     browser.sees("If mira were lost.*photos: no files would be lost")
     browser.press("Close")
     check(True, "audit, pause, resume and the forecast do what they say")
-    for section in ("Backups", "Restore", "Friends", "Sharing", "Settings", "Overview"):
+    for section in ("Backups", "Restore", "Members", "Sharing", "Settings", "Overview"):
         browser.press(section)
         browser.waits()
         check(not browser.unnamed() and browser.ask("document.activeElement.tagName") == "H1",

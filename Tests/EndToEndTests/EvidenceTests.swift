@@ -82,7 +82,8 @@ import Testing
             #expect(try await fleet.owner.run(["sets", "edit", "home"] + patterns).exit == .code(0))
             #expect(try String(contentsOfFile: fleet.owner.configuration, encoding: .utf8).contains("*.tmp.199"))
             #expect(try await fleet.owner.run("backup", "home").exit == .code(0))
-            #expect(try await fleet.owner.run("config", "set", "pieces", "4 of 8").text.contains("from 1 to 5 copies"))
+            #expect(
+                try await fleet.owner.run("config", "set", "pieces", "4 of 8").text.contains("from 1 to 5 replicas"))
         }
     }
 

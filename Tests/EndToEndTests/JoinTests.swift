@@ -216,7 +216,7 @@ import Testing
             try folder.write("text", "text")
             #expect(try await hub.run("backup", folder.path + "/text").exit == .code(0))
             let needed = try await garden.run("leave")
-            #expect(needed.exit == .code(3) && needed.text.contains("peers still need"), "\(needed)")
+            #expect(needed.exit == .code(3) && needed.text.contains("members still need"), "\(needed)")
             let left = try await garden.run("leave", "--force")
             #expect(left.exit == .code(0) && left.text.contains("left the network"), "\(left)")
             try await eventually("nobody is there") {

@@ -19,7 +19,7 @@ import Testing
 
             #expect(try await leaving.run("node", "retire").exit == .code(3))
             let drain = try await leaving.run("node", "drain", "--by", "7d")
-            #expect(drain.exit == .code(0) && drain.text.contains("peers are asked to move"), "\(drain)")
+            #expect(drain.exit == .code(0) && drain.text.contains("members are asked to move"), "\(drain)")
             // It remembers that it is leaving, and vouches for nothing new.
             await leaving.stop()
             try await leaving.start()

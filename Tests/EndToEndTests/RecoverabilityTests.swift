@@ -47,7 +47,7 @@ import Testing
             await fleet.holders[0].stop()
             #expect(try await fleet.owner.run("friends", "lost", "holder1").exit == .code(0))
             let audit = try await fleet.owner.run("audit")
-            #expect(audit.exit == .code(4) && audit.text.contains("no copy left"), "\(audit)")
+            #expect(audit.exit == .code(4) && audit.text.contains("no replica left"), "\(audit)")
 
             // The friend was only away, and an audit by hand is enough to find its copies again.
             try await fleet.holders[0].start()

@@ -49,12 +49,12 @@ import Testing
         #expect(early.exit == .code(10) && early.text.contains("quloud vault trust photos"), "\(early)")
         let trust = try await owner.run("vault", "trust", "photos", "holder1", "--name", "Ada")
         #expect(trust.exit == .code(0) && trust.text.contains("1 of 1 trustee"), "\(trust)")
-        #expect(try await mia.run("vault", "request").text.contains("none of the peers that responded"))
+        #expect(try await mia.run("vault", "request").text.contains("none of the members that responded"))
         #expect(try await owner.run("vault", "entitle", "photos", folder + "/mia.card").exit == .code(0))
         let offer = try await mia.run("vault", "request", "photos", "--of", "Ada")
         #expect(offer.exit == .code(0) && offer.text.contains("the key is available"), "\(offer)")
         let opened = try await mia.run("vault", "open", "photos", "--to", folder + "/mias")
-        #expect(opened.exit == .code(0) && opened.text.contains("peers will keep this data until"), "\(opened)")
+        #expect(opened.exit == .code(0) && opened.text.contains("holders will keep this data until"), "\(opened)")
         #expect(Self.files(folder + "/mias") == ["beach.txt", "forest.txt"])
 
         // What comes later is hers, too.

@@ -153,7 +153,7 @@ def obstacles(internet):
         shown, number = rotating.shows(r"(?s)(.*)type word (\d+): ").groups()
         rotating.type(readme.words_in(shown)[int(number) - 1]).ends()
         readme.start(hub)
-        expect("peers are offline" not in rotating.shown, f"a member keeps the broker's key:\n{rotating.shown}")
+        expect("holders are offline" not in rotating.shown, f"a member keeps the broker's key:\n{rotating.shown}")
         hub.words = readme.words_in(shown)
 
     def the_cluster_follows_a_co_host_to_its_new_address():

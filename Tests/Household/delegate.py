@@ -94,7 +94,7 @@ def pieces(internet):
 
 
 def proved(owner):
-    return sum(map(int, re.findall(r"holders proved (\d+) cop", owner.log.read_text())))
+    return sum(map(int, re.findall(r"holders proved (\d+) replica", owner.log.read_text())))
 
 
 def findings(machine):

@@ -190,7 +190,7 @@ def host_off(internet):
         expect(readme.has_files_of(garden, new, folders=[films.folder]), "the films are as they were")
         for command, status in ("friends", 10), ("doctor", (3, 4)), ("backup /srv/restored", 20):
             text = new.sudo(f"quloud {command}", status).text
-            expect("recovered directly from a friend" in text and "quloud join" in text
+            expect("recovered directly from a holder" in text and "quloud join" in text
                    and "[links] listen" not in text and "broker is running" not in text,
                    f"`{command}` says that the machine has to join: {text}")
 

@@ -66,7 +66,7 @@ def story(kind, internet, has_locks=False):
     def one_command_adds_the_bucket():
         added = nas.sudo(f"quloud stores add cloud {place} --off-site" + (" --lock-for 30d" if has_locks else ""))
         added.says("download +at most 51.2 GiB a month")
-        added.says("cannot erase the copy" if has_locks else "could erase the copy")
+        added.says("cannot erase the replica" if has_locks else "could erase the replica")
         expect(("keeps old versions" in added.text) == has_locks, "only a versioned bucket gets that warning")
         nas.path("~/key.txt").unlink()
         nas.sudo(f"quloud backup {FOLDERS}").says("cloud is up to date")

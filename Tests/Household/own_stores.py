@@ -222,7 +222,7 @@ def story(internet):
         usb.plug(nas)
         eventually("the first disk catches up", lambda: stores(nas)["usb"]["isCurrent"])
         nas.sudo("quloud stores").says("cannot be restored from store usb alone")
-        nas.sudo("quloud stores remove vault", 2).says("has the only copy of")
+        nas.sudo("quloud stores remove vault", 2).says("has the only replica of")
         expect(readme.restores(nas) and "site_only" not in findings(nas), "so has the first, and one is off site")
 
     def a_clone_counts_once_and_an_old_one_catches_up():

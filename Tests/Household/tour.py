@@ -216,7 +216,7 @@ class Tour:
 
     def jobs_need_a_worker(self):
         self.sudo("quloud worker enrol", 2).says("worker.runtime")
-        self.sudo("quloud worker approve nobody", 10).says("no peer named nobody")
+        self.sudo("quloud worker approve nobody", 10).says("no member named nobody")
         self.sudo("quloud worker revoke hub", 10).says("no worker named hub")
         expect(self.json("quloud worker list") == self.json("quloud job list") == [], "there is no worker and no job")
         self.sudo("quloud job allow papers --worker hub", 10).says("quloud vault trust")

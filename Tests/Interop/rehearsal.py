@@ -84,7 +84,7 @@ def play(fabric):
 
     held[-1].write_bytes(held[-1].read_bytes()[:-1] + b"?")
     told = fabric.swift("hub", "audit", "--all", status=4)
-    check("its copy is damaged" in told, "a chunk was damaged at Python, and the audit found it")
+    check("its replica is damaged" in told, "a chunk was damaged at Python, and the audit found it")
     fabric.swift("hub", "heal")
     check(all_valid in fabric.swift("hub", "audit", "--all"), "healing replaced it")
 

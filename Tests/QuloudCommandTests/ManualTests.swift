@@ -40,7 +40,7 @@ import Testing
         let page = try #require(CommandDefinition.named("node")).page
         #expect(page.actions == ["drain", "retire"])
         #expect(page.sections.map(\.title) == ["", "Options", "Examples"])
-        #expect(page.summary(of: Option("by", value: "DURATION")) == "drain: how long peers have to move their data")
+        #expect(page.summary(of: Option("by", value: "DURATION")) == "drain: how long members have to move their data")
     }
 
     /// The shell itself is asked what it would offer.

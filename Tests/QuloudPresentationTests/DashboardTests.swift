@@ -35,7 +35,7 @@ import Testing
 
     @Test func whatIsWrongStandsFirstWithWhatToDo() {
         let lines = dashboard { $0.chunksWithoutReplica = 3 }.lines(width: 80, height: 24)
-        #expect(lines[0] == .init(.loss, "some data has no copy left (3 chunks)"))
+        #expect(lines[0] == .init(.loss, "some data has no replica left (3 chunks)"))
         #expect(lines[2].text.hasPrefix("  run `quloud heal` to upload it again"))
     }
 

@@ -49,7 +49,7 @@ enum EventsPage {
         | `event` | `finding.began`, `finding.lasts` (a reminder), `finding.ended`, `test`, or an event listed in `on` |
         | `severity` | `note`, `attention` or `loss`; for an event, its level |
         | `host` | the name of the machine |
-        | `finding`, `about` | the name from the table above, and the set or peer that it concerns |
+        | `finding`, `about` | the name from the table above, and the set or member that it concerns |
         | `text`, `hint` | the problem, and what to do about it |
         | `fields` | the fields of an event |
 

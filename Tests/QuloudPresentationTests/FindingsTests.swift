@@ -84,12 +84,12 @@ import Testing
             $0.chunksWithoutReplica = 1
         }
         #expect(all.findings.map(\.severity) == [.loss, .attention, .attention, .note])
-        #expect(all.verdict == "some data has no copy left (1 chunk)")
+        #expect(all.verdict == "some data has no replica left (1 chunk)")
         #expect(all.findings.shortfall?.kind == .loss)
         // What is only worth knowing is told below.
         let calm = report { $0.unproved = 12 }
         #expect(calm.verdict == "all 1,234 chunks are on 3 holders")
-        #expect(calm.text(time).contains("12 copies on 3f9c0a1b2c3d are stored but not audited yet"))
+        #expect(calm.text(time).contains("12 replicas on 3f9c0a1b2c3d are stored but not audited yet"))
         #expect(calm.findings.shortfall == nil)
     }
 
@@ -100,8 +100,9 @@ import Testing
             ("is off", { $0.clockProblem = "the clock is off" }),
             ("away", { $0.brokerProblem = "the broker is away" }),
             ("cannot be audited or repaired", { $0.unlearntSnapshots = 1 }),
-            ("fewer copies than required", { $0.chunksBelowQuorum = 1 }), ("lease has expired", { $0.endedLeases = 1 }),
-            ("no peer stores it", { $0.headCopies = 0 }),
+            ("fewer replicas than required", { $0.chunksBelowQuorum = 1 }),
+            ("lease has expired", { $0.endedLeases = 1 }),
+            ("no holder stores it", { $0.headCopies = 0 }),
             ("its proofs do not count", { $0.holders[0].clockLeadSeconds = 600 }),
             ("nas is offline (last seen 2 minutes ago)", { $0.holders[0].silentSeconds = 172_800 }),
             ("too many holders are offline", { ($0.spare, $0.holders[0].silentSeconds) = (0, 60) }),

@@ -18,12 +18,13 @@ import Testing
         let drill = OwnerStatus.Drill(
             set: "", finishedAt: Samples.now - 3 * 86_400_000, files: 20, failed: 0, firstFileSeconds: 1)
         #expect(
-            headline { $0.drills = [drill] } == "Everything is on 3 peers, audited 2 hours ago, last drill 3 days ago."
+            headline { $0.drills = [drill] }
+                == "Everything is on 3 holders, audited 2 hours ago, last drill 3 days ago."
         )
-        #expect(headline() == "Everything is on 3 peers, audited 2 hours ago.")
+        #expect(headline() == "Everything is on 3 holders, audited 2 hours ago.")
         #expect(
             headline { $0.historyProblem = "this catalog is old" }
-                == "Everything is on 3 peers, audited 2 hours ago, but one thing needs your attention.")
+                == "Everything is on 3 holders, audited 2 hours ago, but one thing needs your attention.")
         #expect(headline { $0.chunksBelowQuorum = 2 } == "One thing needs your attention.")
         #expect(headline { $0.chunksWithoutReplica = 2 } == "Some data is lost, or exists only on this machine.")
         // Also where the node keeps much for others.

@@ -29,7 +29,7 @@ import Testing
         #expect(report.text(time).contains("3f9c0a1b2c3d  direct (LAN)  192.168.1.7:50000\n"))
         #expect(report.text(time).contains("8b1f00112233  relayed       neither side can connect"))
         machine.isBrokerAway = true
-        #expect(machine.findings(time).first?.text.hasSuffix("reach only 1 linked peer") == true)
+        #expect(machine.findings(time).first?.text.hasSuffix("reach only 1 linked holder") == true)
     }
 
     @Test func onlyALinkFromTheInternetClearsThePort() throws {

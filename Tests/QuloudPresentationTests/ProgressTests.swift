@@ -85,7 +85,7 @@ import Testing
         #expect(
             backup.line
                 == "1.00 GiB of 4.00 GiB (25.0 %), 102 MiB/s, 30 s left, 1 file, "
-                + "7 of 1,200 copies confirmed, 2 problems"
+                + "7 of 1,200 replicas confirmed, 2 problems"
         )
         #expect(
             text(.restore) {
@@ -100,12 +100,12 @@ import Testing
                 $0.totalItems = 400
                 $0.isCounted = true
                 $0.bytes = 1 << 20
-            }.line == "100 of 400 copies audited, 1.00 MiB verified, 30 s left")
+            }.line == "100 of 400 replicas audited, 1.00 MiB verified, 30 s left")
         #expect(
             text(.heal) {
                 $0.items = 3
                 $0.replicasConfirmed = 1
-            }.line == "3 chunks, 1 copy uploaded")
+            }.line == "3 chunks, 1 replica uploaded")
     }
 
     @Test func aStandstillIsSaid() {
@@ -115,6 +115,6 @@ import Testing
         report.items = 3
         #expect(
             ProgressText(report: report, pace: pace, now: .seconds(90)).line
-                == "3 chunks, 0 copies uploaded, no progress for 1 min 30 s")
+                == "3 chunks, 0 replicas uploaded, no progress for 1 min 30 s")
     }
 }

@@ -11,8 +11,8 @@ import Testing
                 snapshot  3f9c0a1b2c3d
                 read      1,234 files in 56 folders, 3.00 GiB in 10 s (102 MiB/s); 1,100 unchanged
                 chunks    412 new (300 MiB encrypted), 2,100 already stored
-                stored    3 of 3 copies of the new data
-                recovery  catalog head on 5 peers
+                stored    3 of 3 replicas of the new data
+                recovery  catalog head on 5 holders
 
                 """)
         let nothingNew = with(Samples.backup) {
@@ -28,7 +28,7 @@ import Testing
                 3.00 GiB in 0 ms; 1,100 unchanged
                 chunks    0 new (0 B encrypted), 2,100 already stored
                 stored    no new data
-                recovery  catalog head on 5 peers
+                recovery  catalog head on 5 holders
 
                 """))
     }
@@ -61,20 +61,20 @@ import Testing
         }
         #expect(
             report.text == """
-                audited 3,600 copies: 3,598 valid, 0 undecided, 41 lost
-                verified 12.0 GiB in 30 s; 3,570 copies checked by aggregate proof, \
+                audited 3,600 replicas: 3,598 valid, 0 undecided, 41 lost
+                verified 12.0 GiB in 30 s; 3,570 replicas checked by aggregate proof, \
                 30 compared with local files (10 chunks)
-                released 1 excess copy on peers that are back online
-                a sample of this size has a 99.0 % chance of catching a peer that has lost 1 % of its copies
-                node 8b1f00112233 (nas) is offline; its copies will be replaced after 3 d (5 h so far); \
-                1,200 copies not audited
-                node 8b1f00112233 (nas) is offline; declared lost, with 40 copies
+                released 1 excess replica on holders that are back online
+                a sample of this size has a 99.0 % chance of catching a holder that has lost 1 % of its replicas
+                node 8b1f00112233 (nas) is offline; its replicas will be replaced after 3 d (5 h so far); \
+                1,200 replicas not audited
+                node 8b1f00112233 (nas) is offline; declared lost, with 40 replicas
 
-                state  chunk         peer          label      reason
+                state  chunk         holder        label      reason
                 lost   3f9c0a1b2c3d  8b1f00112233  nas\\u{1b}  the node's proof was wrong
 
                 """)
-        #expect(with(Samples.audit) { $0.challenged = 0 }.text == "no copies to audit")
+        #expect(with(Samples.audit) { $0.challenged = 0 }.text == "no replicas to audit")
         let slow = with(Samples.audit) { $0.slow = [.init(node: Samples.other, label: "nas", share: 0.0123)] }
         #expect(
             slow.text.hasSuffix(
@@ -91,7 +91,7 @@ import Testing
         }
         let line =
             "node 8b1f00112233 (nas) was not checked: the broker is unreachable and there is no direct link; "
-            + "12 copies not audited\n"
+            + "12 replicas not audited\n"
         #expect(report.text.hasSuffix(line))
         #expect(report.loss?.kind == .partly)
         report.lost = [Samples.replica("gone")]
@@ -100,7 +100,7 @@ import Testing
     }
 
     @Test func healingNamesWhatIsGone() {
-        #expect(Samples.heal.text == "repaired 14 of 14 chunks: uploaded 15 copies in 3.0 s")
+        #expect(Samples.heal.text == "repaired 14 of 14 chunks: uploaded 15 replicas in 3.0 s")
         let gone = with(Samples.heal) {
             $0.healed = 13
             $0.unrecoverable = [Samples.id]
@@ -108,14 +108,14 @@ import Testing
         }
         #expect(
             gone.text == """
-                repaired 13 of 14 chunks: uploaded 15 copies in 3.0 s
-                no copy found: chunk 3f9c0a1b2c3d
-                no copy found: /home/a\\u{a}b
+                repaired 13 of 14 chunks: uploaded 15 replicas in 3.0 s
+                no replica found: chunk 3f9c0a1b2c3d
+                no replica found: /home/a\\u{a}b
                 """)
         #expect(gone.shortfall?.kind == .partly)
         #expect(with(gone) { $0.isAccepted = true }.shortfall == nil)
         let idle = with(Samples.heal) { ($0.chunks, $0.replicasPlaced) = (0, 0) }
-        #expect(idle.text == "nothing to repair: every chunk has the required number of copies")
+        #expect(idle.text == "nothing to repair: every chunk has the required number of replicas")
         #expect(with(idle) { $0.offlineHolders = ["garden"] }.text.hasPrefix("garden is offline"))
     }
 
@@ -142,11 +142,11 @@ import Testing
             unlearntSnapshots: 0, listLost: false)
         #expect(
             report.text(TimeText(now: 0))
-                == "recovered catalog head 12: 5 snapshots, 1,234 chunks, 3,702 copies in 4.0 s")
+                == "recovered catalog head 12: 5 snapshots, 1,234 chunks, 3,702 replicas in 4.0 s")
         #expect(report.shortfall == nil)
         #expect(with(report) { $0.listLost = true }.shortfall?.kind == .partly)
         #expect(
-            with(report) { $0.missingChunks = 1 }.shortfall?.messages == ["1 chunk is not on any peer that answered"])
+            with(report) { $0.missingChunks = 1 }.shortfall?.messages == ["1 chunk is not on any holder that answered"])
     }
 
     @Test func findingsAreAlignedAndCarryTheirHints() {

@@ -21,26 +21,26 @@ import Testing
         #expect(below.shortfall?.kind == .partly)
         #expect(
             below.shortfall?.messages == [
-                "2 of 3 copies stored; no other peer could store more (1,412 chunks affected)"
+                "2 of 3 replicas stored; no other holder could store more (1,412 chunks affected)"
             ])
         #expect(below.shortfall?.hint?.hasSuffix("run `quloud config set quorum 2`") == true)
         let old = with(below) {
             $0.fewestReplicas = 3
             $0.chunksBelowQuorum = 1
         }
-        #expect(old.shortfall?.messages == ["1 chunk from earlier backups has fewer than 3 copies"])
+        #expect(old.shortfall?.messages == ["1 chunk from earlier backups has fewer than 3 replicas"])
         let headless = with(old) {
             $0.chunksBelowQuorum = 0
             $0.headCopies = 0
         }
         #expect(
             headless.shortfall?.messages == [
-                "the catalog head, which a recovery needs to find this snapshot, is on 0 of 3 peers"
+                "the catalog head, which a recovery needs to find this snapshot, is on 0 of 3 holders"
             ])
         let thin = with(headless) { $0.headCopies = 2 }
         #expect(
             thin.shortfall?.messages == [
-                "the catalog head, which a recovery needs to find this snapshot, is on 2 of 3 peers"
+                "the catalog head, which a recovery needs to find this snapshot, is on 2 of 3 holders"
             ])
     }
 
@@ -71,19 +71,19 @@ import Testing
         #expect(with(Samples.audit) { $0.silent = [Samples.silent] }.loss?.kind == .partly)
         #expect(with(Samples.audit) { $0.silent = [with(Samples.silent) { $0.givenUp = 1 }] }.loss != nil)
         let loss = with(Samples.audit) { $0.lost = [Samples.replica("gone")] }.loss
-        #expect(loss == Failure(.loss, "1 copy is lost", hint: "run `quloud heal` to replace it"))
+        #expect(loss == Failure(.loss, "1 replica is lost", hint: "run `quloud heal` to replace it"))
     }
 
     @Test func whatCannotBeHealedIsPartlyDone() {
         #expect(Samples.heal.shortfall == nil)
         let below = with(Samples.heal) { $0.stillBelow = 2 }.shortfall
         #expect(below?.kind == .partly)
-        #expect(below?.messages == ["2 chunks still have too few copies: no other peer could store more"])
+        #expect(below?.messages == ["2 chunks still have too few replicas: no other holder could store more"])
         let gone = with(Samples.heal) {
             $0.unrecoverable = [Samples.id]
             $0.lostPaths = ["/a", "/b"]
         }.shortfall
-        #expect(gone?.messages == ["cannot repair 1 chunk: no copy was found (2 paths affected)"])
+        #expect(gone?.messages == ["cannot repair 1 chunk: no replica was found (2 paths affected)"])
         #expect(gone?.hint?.contains("run `quloud backup` to store them again") == true)
     }
 }

@@ -18,16 +18,16 @@ import Testing
 
                 snapshots   12, latest 3 h ago
                 chunks      1,234 (4.00 GiB encrypted)
-                recovery    catalog head on 3 peers
-                copies      3,702 valid, 0 unproved, 0 suspect, 0 lost, 0 pending
+                recovery    catalog head on 3 holders
+                replicas    3,702 valid, 0 unproved, 0 suspect, 0 lost, 0 pending
                 last audit  2 h ago: 460 audited, 458 valid, 1 suspect, 1 lost
                 next audit  in 22 h
 
-                peer          label  last seen  valid  unproved  suspect  lost      size  oldest proof
+                holder        label  last seen  valid  unproved  suspect  lost      size  oldest proof
                 8b1f00112233  nas    2 min ago  1,234         0        0     0  4.00 GiB  3 d ago
                 3f9c0a1b2c3d         now            0         7        2     1       0 B  never
 
-                for peers         1,024 chunks, 3.00 GiB, 12 more in the trash
+                for members       1,024 chunks, 3.00 GiB, 12 more in the trash
                 free space        97.0 GiB of 100 GiB
                 damage            none
                 dropped messages  3 malformed, 1 expired, 1 replayed
@@ -52,13 +52,13 @@ import Testing
                 the node is not running: audits, repairs and lease renewals are suspended
                 hint: start it with `systemctl start quloud` or `quloud node`
 
-                note       store  some data stored here for peers is damaged or missing (1 chunk); \
+                note       store  some data stored here for members is damaged or missing (1 chunk); \
                 its owners will replace it
                            hint: if the number grows, check the disk with `smartctl -a`
 
-                for peers   1,024 chunks, 3.00 GiB
-                free space  97.0 GiB of 100 GiB
-                damage      1 chunk damaged
+                for members  1,024 chunks, 3.00 GiB
+                free space   97.0 GiB of 100 GiB
+                damage       1 chunk damaged
 
                 node  8b1f00112233, not running, data in /d
 
@@ -78,13 +78,13 @@ import Testing
             lines[5]
                 == "auditing    8b1f00112233 at 34.5 %, about 2 h 10 min left; anna at 0.0 %"
         )
-        #expect(lines.last == "coverage    every copy is audited within 30 d")
+        #expect(lines.last == "coverage    every replica is audited within 30 d")
         let sampled = with(owner) { $0.coverage?.sampledPerDay = 1380 }
         let more = with(sampled) { $0.coverage?.detection = 0.9902 }.facts(time).text
         #expect(
             more.hasSuffix(
-                "every copy is audited within 30 d, plus 1,380 at random each day "
-                    + "(a 99.0 % chance of catching a peer that has lost 1 %)\n"
+                "every replica is audited within 30 d, plus 1,380 at random each day "
+                    + "(a 99.0 % chance of catching a holder that has lost 1 %)\n"
             ))
     }
 

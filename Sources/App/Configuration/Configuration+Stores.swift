@@ -74,7 +74,7 @@ extension Configuration.Store {
             let isOfBucket = !endpoint.isEmpty || !credentialsFile.isEmpty || lockFor > .zero || asOf > 0
             return (place.isEmpty ? ["needs a place"] : [])
                 + (isOfBucket ? ["an endpoint, credentials, a lock and a date are only for a bucket"] : [])
-                + (counts ? ["only a bucket can count towards the quorum"] : [])
+                + (counts ? ["only a bucket can count towards the replication factor"] : [])
         }
         return (endpoint.isEmpty ? ["a bucket needs an endpoint"] : [])
             + (credentialsFile.isEmpty ? ["a bucket needs credentials"] : [])

@@ -94,7 +94,7 @@ package enum ConfigurationCheck {
         guard let host = HostAndPort(text, defaultPort: 0)?.host, let ip = IPAddress(literal: host),
             ip.bytes.allSatisfy({ $0 == 0 })
         else { return publicHost(text) }
-        return "is not an address that peers can dial; use your public name or address, such as \"home.example\""
+        return "is not an address that members can dial; use your public name or address, such as \"home.example\""
     }
 
     static func publicHost(_ text: String) -> String? {

@@ -68,7 +68,7 @@ extension ConfigurationKey {
         .text(
             backup, "pieces", \.backup.pieces,
             """
-            Erasure coding for this set, as in [owner] pieces, or "none" for full copies. If empty, [owner] pieces \
+            Erasure coding for this set, as in [owner] pieces, or "none" for full replicas. If empty, [owner] pieces \
             applies.
             """,
             check: ConfigurationCheck.pieces),

@@ -40,7 +40,7 @@ extension ConfigurationKey {
             "A file with the bucket's \"aws_access_key_id\" and \"aws_secret_access_key\". Mode 0600."),
         .flag(
             store, "counts", \.store.counts,
-            "Whether the bucket's copy counts towards [owner] quorum, so that peers get one copy fewer."),
+            "Whether the bucket's replica counts towards [owner] quorum, so that holders get one replica fewer."),
         .number(
             store, "sample_percent", \.store.samplePercent, in: 0...100,
             "The share of a bucket that checks may download in a month."),
@@ -52,7 +52,7 @@ extension ConfigurationKey {
             """),
         .flag(
             store, "read_only", \.store.isReadOnly,
-            "Only restores use it, and its copies do not count. This is for a disk that a friend handed back."),
+            "Only restores use it, and its replicas do not count. This is for a disk that a friend handed back."),
         .number(
             store, "as_of", \.store.asOf, in: 0...1 << 36,
             "Reads a versioned bucket as it was at this Unix time. `quloud recover --as-of` sets it."),

@@ -65,7 +65,7 @@ extension ConfigurationKey {
             "How long strangers have to move their data once capacity is 0, before it is deleted: 0s to 365d."),
         .flag(
             "strangers", "store", \.strangers.store,
-            "Whether a member stores with strangers the copies for which it has too few friends."),
+            "Whether a member stores replicas with strangers when there are too few other members."),
         .text("strangers", "link", \.strangers.link, "The link with which this node has joined. `quloud join` sets it.")
         {
             $0.isEmpty || OpenLink($0) != nil ? nil : "is not a link of the form quloud://HOST:PORT/KEY"
@@ -81,7 +81,7 @@ extension ConfigurationRules {
         var complaints: [(key: String, message: String)] = []
         if configuration.isStranger, configuration.holder.enabled {
             let message =
-                "a node that has joined with a link has no friends to store for; set [strangers] capacity instead"
+                "a node that has joined with a link does not store for members; set [strangers] capacity instead"
             complaints.append(("holder.enabled", "[holder] enabled: \(message)"))
         }
         let hasNetwork = configuration.runsSharedBroker || configuration.fabric.broker != .embedded

@@ -21,11 +21,11 @@ extension ConfigurationKey {
         ("fabric", "The connection to the network. All nodes use one broker, a NATS server with JetStream."),
         ("broker", "The embedded broker. A co-host uses only server, memory_max and store_max."),
         ("links", "Direct links, over which members exchange data without the broker. Requires invitations."),
-        ("holder", "The holder role: storing encrypted chunks for peers."),
+        ("holder", "The holder role: storing encrypted chunks for members."),
         ("strangers", "Open networks, which anybody can join with a link; see `quloud help strangers`."),
         ("owner", "The owner role: backing up this machine's folders."),
         ("audit", "Audits, in which holders prove that they still store every byte."),
-        ("heal", "Repair: replacing lost copies."),
+        ("heal", "Repair: replacing lost replicas."),
         ("drill", "Drills, which test that files can be restored."),
         ("limits", "Limits on bandwidth, CPU, disk use and background work."),
         ("page", "The web UI. `quloud page` prints its address."),
@@ -57,7 +57,7 @@ extension ConfigurationKey {
         .text(
             "node", "label", \.node.label,
             """
-            The node's failure domain, such as a site or a power circuit. Owners spread the copies of a chunk over \
+            The node's failure domain, such as a site or a power circuit. Owners spread the replicas of a chunk over \
             different labels, and choose holders with their own label last. At most 64 characters; empty means no \
             label.
             """,
@@ -79,10 +79,10 @@ extension ConfigurationKey {
     ]
 
     private static let holderKeys: [ConfigurationKey] = [
-        .flag("holder", "enabled", \.holder.enabled, "Whether the node stores encrypted chunks for peers."),
+        .flag("holder", "enabled", \.holder.enabled, "Whether the node stores encrypted chunks for members."),
         .bytes(
             "holder", "capacity", \.holder.capacity, in: 0...1 << 60,
-            "The maximum space for peers' chunks: 0 to 1048576 TiB."),
+            "The maximum space for members' chunks: 0 to 1048576 TiB."),
         .bytes(
             "holder", "reserve_free", \.holder.reserveFree, in: 0...1 << 50,
             "The node refuses new chunks that would leave less than this much free disk space: 0 to 1024 TiB."),
@@ -103,23 +103,23 @@ extension ConfigurationKey {
         .text(
             "holder", "when_missed", \.holder.whenMissed,
             """
-            A shell command to run when a peer has been offline for longer than its [owner] missed_after. \
-            QULOUD_FRIEND contains the peer's name, and QULOUD_SILENT_DAYS the number of days. `quloud status` reports \
-            the peer even without a command.
+            A shell command to run when a member has been offline for longer than its [owner] missed_after. \
+            QULOUD_FRIEND contains the member's name, and QULOUD_SILENT_DAYS the number of days. `quloud status` \
+            reports the member even without a command.
             """
         ),
         .flag(
             "holder", "witness", \.holder.witness,
             """
-            Whether the node acts as a witness: it cosigns the latest state of its peers' custody logs, so that a \
+            Whether the node acts as a witness: it cosigns the latest state of other members' custody logs, so that a \
             rewritten history is detected. This uses almost no resources.
             """
         ),
         .flag(
             "holder", "trustee", \.holder.trustee,
             """
-            Whether the node acts as a trustee: it stores parts of its peers' vault keys and discloses them to the \
-            readers that those peers name. If a key needs several parts, one alone reveals nothing. See \
+            Whether the node acts as a trustee: it stores parts of other members' vault keys and discloses them to the \
+            readers that those members name. If a key needs several parts, one alone reveals nothing. See \
             `quloud help vault`.
             """
         ),
@@ -158,9 +158,9 @@ extension ConfigurationKey {
             "owner", "pieces", \.owner.pieces,
             """
             Erasure coding for new data. "4 of 8" splits each chunk into pieces for 8 holders, any 4 of which can \
-            rebuild it. That uses twice the data's size, and survives more lost holders than three full copies do. \
-            `quloud plan` compares the options. "1 of 3" stores three copies that all differ, so that a holder cannot \
-            pass audits with another holder's copy. If empty, the node stores full copies; see quorum.
+            rebuild it. That uses twice the data's size, and survives more lost holders than three full replicas do. \
+            `quloud plan` compares the options. "1 of 3" stores three replicas that all differ, so that a holder \
+            cannot pass audits with another holder's replica. If empty, the node stores full replicas; see quorum.
             """,
             check: ConfigurationCheck.pieces),
         .duration(
@@ -181,7 +181,7 @@ extension ConfigurationKey {
         .duration(
             "owner", "missed_after", \.owner.missedAfter, in: .zero...(.seconds(366 * 86_400)),
             """
-            Peers raise an alarm if this node is offline for this long, in case it has failed unnoticed: 0s to 366d. \
+            Holders raise an alarm if this node is offline for this long, in case it has failed unnoticed: 0s to 366d. \
             0s disables the alarm.
             """
         ),
@@ -236,12 +236,12 @@ extension ConfigurationKey {
         .flag("audit", "automatic", \.audit.automatic, "Whether the running node audits holders automatically."),
         .duration(
             "audit", "cover_within", \.audit.coverWithin, in: .seconds(3600)...(.seconds(365 * 86_400)),
-            "Every copy is audited at least once in this period: 1h to 365d."),
+            "Every replica is audited at least once in this period: 1h to 365d."),
         .number(
             "audit", "sample_per_day", \.audit.samplePerDay, in: 0...1_000_000,
             """
-            How many additional, randomly chosen copies to audit each day: 0 to 1000000. A sample of 460 detects a 1 % \
-            loss with 99 % probability.
+            How many additional, randomly chosen replicas to audit each day: 0 to 1000000. A sample of 460 detects a \
+            1 % loss with 99 % probability.
             """
         ),
         .duration(
@@ -254,11 +254,11 @@ extension ConfigurationKey {
         .bytes(
             "audit", "batch_bytes", \.audit.batchBytes, in: 1 << 20...16 << 30,
             "The maximum amount of data that a holder reads for one audit request: 1 MiB to 16 GiB."),
-        .flag("heal", "automatic", \.heal.automatic, "Whether the running node replaces lost copies automatically."),
+        .flag("heal", "automatic", \.heal.automatic, "Whether the running node replaces lost replicas automatically."),
         .duration(
             "drill", "within", \.drill.within, in: .zero...(.seconds(3650 * 86_400)),
             """
-            The running node test-restores and compares some files of every backup set at least once in this period: \
+            Every backup set gets a drill, a trial restore that compares some files, at least once in this period: \
             up to 3650d. The restored files are discarded. 0s disables drills.
             """
         ),
@@ -268,9 +268,9 @@ extension ConfigurationKey {
         .rates(
             "limits", "up", \.limits.up,
             """
-            The upload rate limit, for this node's data and its peers' data, such as \(RateRule.example). In a list, \
-            the first entry that matches the time of day applies. Empty means unlimited. On the broker host it also \
-            covers what the broker relays beyond the LAN.
+            The upload rate limit, for this node's data and other members' data, such as \(RateRule.example). In a \
+            list, the first entry that matches the time of day applies. Empty means unlimited. On the broker host it \
+            also covers what the broker relays beyond the LAN.
             """
         ),
         .rates("limits", "down", \.limits.down, "The download rate limit, in the same format as up."),

@@ -58,7 +58,7 @@ package struct ConfigurationList: Sendable {
             ConfigurationKey.store, ConfigurationKey.storeKeys, all: \.stores, one: \.store,
             new: Configuration.Store(), example: ConfigurationKey.storeExample,
             """
-            An own disk or bucket, which gets a complete copy of the backups. `quloud stores add` creates the store \
+            An own disk or bucket, which gets a complete replica of the backups. `quloud stores add` creates the store \
             and writes this section.
             """
         ),

@@ -27,7 +27,7 @@ package struct RedundancyChange: Sendable, Equatable {
     package func text(storedBytes: Int64) -> String? {
         guard storedBytes > 0 else { return nil }
         let data = set.map { "the data of \($0)" } ?? "the data"
-        return "repair will raise \(data) that is stored in full copies from \(old) to \(new) copies, "
+        return "repair will raise \(data) that is stored in full replicas from \(old) to \(new) replicas, "
             + "which uploads and stores up to \(Wording.bytes(storedBytes * Int64(new - old))) more"
     }
 }

@@ -100,7 +100,7 @@ package final class Reachability: Sendable {
 
     private static func report(_ error: Errno, to logger: Logger) {
         logger.tell(
-            .workFailed, "cannot determine this machine's addresses, so peers may be unable to dial it",
+            .workFailed, "cannot determine this machine's addresses, so members may be unable to dial it",
             [.work: .string("network interfaces"), .error: .string(error.description)])
     }
 }

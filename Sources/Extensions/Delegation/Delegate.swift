@@ -105,7 +105,7 @@ actor Delegate {
         let name = await node.peerNaming()(token.owner)
         node.logger.tell(
             .delegateRepaired,
-            "restored \(Wording.count(totals.restored, "copy", "copies")) for \(name), which is away",
+            "restored \(Wording.count(totals.restored, "replica")) for \(name), which is away",
             [.subject: .string(name), .replicas: .integer(totals.restored)])
     }
 }

@@ -14,7 +14,7 @@ extension OwnerService {
             let name = await peerNaming()(token.terms.delegate)
             logger.tell(
                 .delegateCopiesProved,
-                "holders proved \(Wording.count(news.proved, "copy", "copies")) that \(name) had restored",
+                "holders proved \(Wording.count(news.proved, "replica")) that \(name) had restored",
                 [.subject: .string(name), .replicas: .integer(news.proved)])
         }
         return news

@@ -31,7 +31,7 @@ package enum ComponentName: String, Codable, Sendable, CaseIterable {
         case .eventLogs: "event logs"
         case .owner: "the owner role"
         case .holder: "the holder role"
-        case .requests: "the service for peers' jobs and rooms"
+        case .requests: "the service for members' jobs and rooms"
         case .schedule: "the schedule"
         case .notifications, .databases, .search, .sharing, .objects, .jobs, .rooms: rawValue
         }

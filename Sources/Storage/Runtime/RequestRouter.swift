@@ -65,7 +65,7 @@ package final class RequestRouter: Sendable {
         } catch let reason as MessageError {
             routes.dropped(reason)
         } catch {
-            note(Note(.questionFailed, "could not answer a peer's \(question.kind.rawValue) request: \(error)"))
+            note(Note(.questionFailed, "could not answer another node's \(question.kind.rawValue) request: \(error)"))
         }
         return nil
     }

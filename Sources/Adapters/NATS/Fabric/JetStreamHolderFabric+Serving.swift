@@ -81,7 +81,7 @@ extension JetStreamHolderFabric {
     private func report(_ dropped: Int) {
         guard dropped > 0 else { return }
         let requests = dropped == 1 ? "1 request" : "\(dropped) requests"
-        link.log(Note(.questionsDropped, "dropped \(requests) from peers because the queue was full"))
+        link.log(Note(.questionsDropped, "dropped \(requests) from other nodes because the queue was full"))
     }
 
     private func work(

@@ -26,7 +26,7 @@ extension CommandDefinition {
             ]
         ),
         (
-            "Peers",
+            "Members",
             [
                 FriendsCommand.definition, GrantCommand.definition, HoldingsCommand.definition, ScrubCommand.definition,
                 LeaveCommand.definition, HubCommand.definition, MembersCommand.definition, DelegateCommand.definition,

@@ -21,7 +21,7 @@ struct HelpCommand: Command {
 
     /// What the program is for.
     static let description = """
-        Backs up your folders to peers that you need not trust, and stores their encrypted backups.
+        Backs up your folders to nodes that you need not trust, and stores their encrypted backups.
         """
 
     static let examples = [

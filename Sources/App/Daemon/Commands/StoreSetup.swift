@@ -103,7 +103,7 @@ package struct StoreSetup: Sendable {
                 .usage, "\(store.place) \(what) \(twin.name), which counts only once",
                 hint:
                     "if it has moved, run `quloud stores add \(Wording.argument(twin.name)) \(Wording.argument(store.place))`; "
-                    + "for a second copy, add an empty disk")
+                    + "for a second replica, add an empty disk")
         }
         guard let namesake = configuration.stores.first(where: { $0.name == store.name }),
             namesake.id != id?.description

@@ -43,7 +43,8 @@ struct BlobMove: Sendable {
                 guard free > needed else {
                     throw Failure(
                         .failed,
-                        "your friends' data and the space that is always kept free take \(Wording.bytes(needed)), but that disk has \(Wording.bytes(free)) free",
+                        "other members' data and the space that is always kept free take "
+                            + "\(Wording.bytes(needed)), but that disk has \(Wording.bytes(free)) free",
                         hint: "choose a larger disk")
                 }
                 try file.write(note)

@@ -5,7 +5,7 @@ import QuloudServices
 
 /// A node that was recovered from a friend and has not joined a network since. It can restore, but has no broker.
 enum RescuedNode {
-    private static let problem = "this machine was recovered directly from a friend and has no broker yet"
+    private static let problem = "this machine was recovered directly from a holder and has no broker yet"
     private static let remedy = "run `quloud join`, or `quloud recover --listen` if it replaces the broker host"
 
     /// It includes the remedy, because notes and the log show no hints.

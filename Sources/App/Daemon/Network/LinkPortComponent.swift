@@ -56,14 +56,14 @@ struct LinkPortComponent: Component {
             do throws(ListenError) { return try TLSListener(carrier, host: host, port: address.port) } catch {
                 // A VPN may come up later or not at all, and backups and the broker must not wait for it.
                 guard error.lacksAddress else { throw error }
-                note(Note(.linkPortFailed, "\(error); peers can connect once this machine has that address"))
+                note(Note(.linkPortFailed, "\(error); members can connect once this machine has that address"))
                 return try TLSListener(carrier, host: host, port: address.port, awaitsAddress: true)
             }
         }
         let (host, port) = configuration.isBrokerOnLoopback ? ("127.0.0.1", 0) : ("::", HostAndPort.linkPort)
         do { return try TLSListener(carrier, host: host, port: port) } catch {
             let other = try? TLSListener(carrier, host: host, port: 0)
-            let consequence = other.map { "using port \($0.port) instead" } ?? "peers cannot connect to this node"
+            let consequence = other.map { "using port \($0.port) instead" } ?? "members cannot connect to this node"
             note(Note(.linkPortFailed, "\(error); \(consequence)"))
             return other
         }

@@ -44,7 +44,7 @@ struct Rescue: Sendable {
             isReached ? "\(names(waiting)) did not admit this machine" : "cannot reach \(names(waiting))",
             hint: isReached
                 ? "have `quloud friends admit \(node)` run there, then run this command again"
-                : "check that the friend's node is running and that its link port is open; `quloud doctor` there tells")
+                : "check that the holder is running and that its link port is open; `quloud doctor` there tells")
     }
 
     private func names(_ addresses: [HostAndPort]) -> String { addresses.map(\.description).joined(separator: " and ") }

@@ -15,7 +15,7 @@ enum SiteAdvice {
         guard label.isEmpty, let host = (try? QuloudNATS.BrokerAddress(broker))?.host, isOnLAN(host) else { return nil }
         return Finding(
             .note, "site", "the broker at \(host) has a local address, so its machine is probably at this site",
-            hint: "if so, set [node] label = \"home\" on both machines, so that copies go to other sites first")
+            hint: "if so, set [node] label = \"home\" on both machines, so that replicas go to other sites first")
     }
 
     /// Private and link-local addresses, and multicast DNS names. 100.64.0.0/10 is left out: VPNs use it across sites.

@@ -62,7 +62,7 @@ struct BrowserEdit {
 
     private func index(of name: String, among names: [String], _ kind: String) throws(Failure) -> Int {
         guard let index = names.firstIndex(of: name) else {
-            throw Failure(.notFound, "there is no \(kind) named \(name)", hint: "reload the page")
+            throw Failure(.notFound, "there is no \(kind) named \(name)", hint: "reload the web UI")
         }
         return index
     }

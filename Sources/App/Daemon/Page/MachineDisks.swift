@@ -65,7 +65,7 @@ enum MachineDisks {
         guard let available, capacity > available else { return }
         throw Failure(
             .usage,
-            "you offer your friends \(Wording.bytes(capacity)), but the disk \(what) \(Wording.bytes(available))",
+            "you offer other members \(Wording.bytes(capacity)), but the disk \(what) \(Wording.bytes(available))",
             hint: "offer less, or choose another disk")
     }
 }

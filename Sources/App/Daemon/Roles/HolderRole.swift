@@ -102,7 +102,7 @@ struct HolderRole: Sendable {
             status.bucket = upkeep.bucket.status(upkeep.gate.budget.reads, storedBytes: status.storedBytes)
             if upkeep.isVersioned.value == true { status.bucket?.isVersioned = true }
             if status.problem == nil, upkeep.indexed.current == nil {
-                status.problem = "the holder answers no peers until it has checked its index against the bucket"
+                status.problem = "the holder answers no requests until it has checked its index against the bucket"
             }
         }
         let missed =

@@ -64,7 +64,7 @@ final class BrowserSetup: FirstRun {
             state.task = Task { await run(plan, configuration) }
             return true
         }
-        guard isStarted else { throw Failure(.locked, "the setup has already begun", hint: "reload the page") }
+        guard isStarted else { throw Failure(.locked, "the setup has already begun", hint: "reload the web UI") }
     }
 
     func disks() async -> [DiskReport] { await MachineDisks.all() }

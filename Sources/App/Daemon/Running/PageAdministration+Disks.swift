@@ -26,7 +26,7 @@ extension PageAdministration {
 
     func moveFriendsData(to disk: String, progress: @escaping @Sendable (Int64, Int64) -> Void) async throws -> String {
         guard !isMoving.exchange(true, ordering: .acquiring) else {
-            throw Failure(.locked, "your friends' data is already being moved", hint: "wait until that has finished")
+            throw Failure(.locked, "other members' data is already being moved", hint: "wait until that has finished")
         }
         defer { isMoving.store(false, ordering: .releasing) }
         let (configuration, key) = (
@@ -35,7 +35,7 @@ extension PageAdministration {
         guard configuration.holder.store.isEmpty,
             let held = try await node.perform(StatusRequest(), emit: { _ in }).holder
         else {
-            throw Failure(.usage, "this node keeps no data for friends on its disks")
+            throw Failure(.usage, "this node keeps no data for members on its disks")
         }
         guard Environment.all()[key.environmentName] == nil else {
             throw Failure(.usage, "\(key.environmentName) sets the folder", hint: "remove that variable first")
@@ -44,7 +44,7 @@ extension PageAdministration {
             directory.blobs(configuration.holder), try await BlobMove.folder(on: disk, configuration)
         )
         guard await !resolve(Array(target.utf8)).isAt(orBelow: await resolve(Array(source.utf8))) else {
-            throw Failure(.usage, "your friends' data is already there", hint: "choose another disk")
+            throw Failure(.usage, "other members' data is already there", hint: "choose another disk")
         }
         let move = BlobMove(directory)
         // The second pass takes what arrived during the first, so that the holder pauses only briefly.

@@ -97,7 +97,7 @@ package struct SetupMode: Sendable {
             (try? page.serve(SetupStage(), firstRun: wizard) { defaults.node.shownName }) != nil
         else {
             throw Failure(
-                .notFound, "there is no configuration at \(file), and the setup page cannot be served",
+                .notFound, "there is no configuration at \(file), and the web UI cannot be served for the setup",
                 hint: "set QULOUD_PAGE_LISTEN to a free address, or run `quloud init`")
         }
         let dismissed = Promise<Void>()

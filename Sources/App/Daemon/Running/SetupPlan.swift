@@ -78,7 +78,7 @@ struct SetupPlan: Sendable {
         if let end = words.firstIndex(of: "join"), words[..<end].contains("quloud") { words.removeSubrange(...end) }
         words = Array(words.prefix { !$0.hasPrefix("--") })
         guard let first = words.first else {
-            throw Failure(.usage, "the invitation is missing", hint: "ask your friend to invite you under Friends")
+            throw Failure(.usage, "the invitation is missing", hint: "ask your friend to invite you under Members")
         }
         var address: HostAndPort?
         if !InviteCode.isMeant(by: words.joined(separator: "-")) {

@@ -80,7 +80,7 @@ struct OwnerBeside: Sendable {
             }
         } catch {
             let text =
-                "could not tell the daemon about the copies that were not delivered "
+                "could not tell the daemon about the replicas that were not delivered "
                 + "(\(Failure(explaining: error).message)); run `quloud audit --all`"
             emit(.note(NoteReport(isWarning: true, text: text)))
         }

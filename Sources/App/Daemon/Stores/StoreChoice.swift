@@ -55,7 +55,7 @@ package struct StoreChoice: Sendable, Equatable {
             guard try await StoreHeads(on: content.medium).head(for: keys.headKey) != nil else {
                 throw Failure(
                     .wrongKey, "the disk in \(store.place) has no catalog head for this recovery phrase",
-                    hint: "check the phrase; or recover from your peers, and then run `quloud restore` with --from")
+                    hint: "check the phrase; or recover from your holders, and then run `quloud restore` with --from")
             }
             return found
         }

@@ -24,8 +24,8 @@ extension WorkLine {
         let title =
             switch work.kind {
             case .backup: "Backing up\(of)"
-            case .audit: "Auditing peers"
-            case .healing: "Replacing lost copies"
+            case .audit: "Auditing holders"
+            case .healing: "Replacing lost replicas"
             case .restore: "Restoring\(of)"
             case .drill: "Running a restore drill\(of.isEmpty ? "" : " for\(of)")"
             }
@@ -46,7 +46,7 @@ extension WorkReport {
         var parts = [
             total > 0 ? "\(amount(done)) of \(progress.isCounted ? "" : "at least ")\(amount(total))" : amount(done)
         ]
-        if !isBytes { parts[0] += progress.phase == .audit ? " copies" : " chunks" }
+        if !isBytes { parts[0] += progress.phase == .audit ? " replicas" : " chunks" }
         if isBytes, let perSecond { parts.append(HumanText.rate(perSecond)) }
         if let secondsLeft { parts.append("\(HumanText.duration(Duration(reported: secondsLeft))) left") }
         if progress.problems > 0 { parts.append(HumanText.count(progress.problems, "problem")) }

@@ -68,7 +68,7 @@ package struct Dashboard: Sendable {
         guard let owner = report.owner, !owner.holders.isEmpty else { return [] }
         let links = report.machine.links
         var table = Table([
-            ("peer", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right),
+            ("holder", .left), ("last seen", .left), ("oldest proof", .left), ("size", .right),
             (links == nil ? "" : "path", .left),
         ])
         for holder in owner.holders {

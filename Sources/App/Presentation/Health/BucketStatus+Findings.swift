@@ -29,7 +29,7 @@ extension BucketStatus {
         }
         return Finding(
             .attention, .bucketCapped,
-            "\(limit) is used up; restores still work, but owners stop counting copies that they cannot audit for days",
+            "\(limit) is used up; restores still work, but owners stop counting replicas they cannot audit for days",
             hint: hint)
     }
 }

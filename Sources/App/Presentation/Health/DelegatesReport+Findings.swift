@@ -85,7 +85,7 @@ extension HeldTokenReport {
         guard state == .active, isOwnerAway else { return nil }
         var problems = refusals.map { "\(SafeText.line($0.holder)) refuses (\($0.reason))" }
         if unrepaired > 0 { problems.insert("\(HumanText.count(unrepaired, "chunk")) cannot be repaired", at: 0) }
-        if unchecked > 0 { problems.append("\(Wording.count(unchecked, "copy", "copies")) could not be checked") }
+        if unchecked > 0 { problems.append("\(Wording.count(unchecked, "replica")) could not be checked") }
         guard !problems.isEmpty else { return nil }
         return Finding(
             unrepaired > 0 ? .attention : .note, .delegateStuck, of: node,

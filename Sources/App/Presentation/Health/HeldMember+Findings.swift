@@ -17,7 +17,8 @@ extension HeldMember {
                     "\(Wording.argument(handle)) has stopped renewing its leases; the last one \(verb) on \(time.date(lapsesAt)), "
                         + "and expired data is deleted when the space is needed",
                     hint:
-                        "this may be the only copy; to keep it, run `quloud holdings extend \(Wording.argument(handle))`"
+                        "this may be the only replica; to keep it, run "
+                        + "`quloud holdings extend \(Wording.argument(handle))`"
                 ))
         }
         if isFull, !isFormer, let grantBytes {

@@ -17,7 +17,7 @@ extension HolderStatus {
         } else if freeBytes <= 0 {
             findings.append(
                 Finding(
-                    .note, .storeFull, "this node has no space left for its peers' backups",
+                    .note, .storeFull, "this node has no space left for other members' backups",
                     hint: bucket != nil
                         ? "raise the capacity under Settings, or [holder] capacity in the file"
                         : "free some disk space, or change [holder] capacity or reserve_free, which are also under Settings"
@@ -48,7 +48,7 @@ extension HolderStatus {
             findings.append(
                 Finding(
                     .note, .storeDamaged,
-                    "some data stored here for peers is damaged or missing "
+                    "some data stored here for members is damaged or missing "
                         + "(\(HumanText.count(damagedChunks + missingChunks, "chunk"))); its owners will replace it",
                     hint: bucket != nil
                         ? "check that no lifecycle rule or other program changes the bucket"
@@ -60,16 +60,16 @@ extension HolderStatus {
     private func leaving(by end: Int64, _ time: TimeText) -> Finding {
         guard neededChunks > 0 else {
             return Finding(
-                .note, .nodeLeaving, "this node is drained: peers no longer need anything stored here",
+                .note, .nodeLeaving, "this node is drained: members no longer need anything stored here",
                 hint: trashedChunks > 0
                     ? "you can shut it down; if it keeps running, it empties its trash within days, "
-                        + "which gives peers time to undo a mistake"
+                        + "which gives members time to undo a mistake"
                     : "run `quloud node retire` to finish, or `quloud node drain --cancel` to stay")
         }
         let needed = HumanText.count(neededChunks, "chunk")
         return Finding(
             end < time.now ? .attention : .note, .nodeLeaving,
-            "this node is draining (deadline \(time.date(end))): peers still need \(needed)",
+            "this node is draining (deadline \(time.date(end))): members still need \(needed)",
             hint: "keep it running until they have moved their data")
     }
 }

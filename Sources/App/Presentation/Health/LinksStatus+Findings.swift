@@ -22,7 +22,7 @@ extension LinksStatus {
     private var listening: Finding {
         guard let port else {
             return Finding(
-                .note, "links", "this node accepts no links; it can only dial peers that do",
+                .note, "links", "this node accepts no links; it can only dial members that do",
                 hint: "check [links] listen, and the daemon log")
         }
         if let address = loopbackAddress {
@@ -37,7 +37,7 @@ extension LinksStatus {
                 "listening on TCP port \(port), which changes at each start, so no forwarding reaches it",
                 hint: "free port 4223 and restart the daemon, or choose another port with links.listen")
         }
-        let proof = isReachedFromInternet ? ", and a peer has reached it from the internet" : ""
+        let proof = isReachedFromInternet ? ", and a member has reached it from the internet" : ""
         return Finding(.good, "links", "listening on TCP port \(port)\(proof)")
     }
 
@@ -70,7 +70,7 @@ extension LinksStatus {
         }
         let hints: [String?] = [remedy, advice.carrierNATCheck]
         return Finding(
-            .note, "links", text + "; no peer is connected to port \(port) from the internet, so it may be closed",
+            .note, "links", text + "; no member is connected to port \(port) from the internet, so it may be closed",
             hint: hints.compactMap { $0 }.joined(separator: "; "))
     }
 
@@ -79,7 +79,7 @@ extension LinksStatus {
             Finding(
                 .note, "links", "\($0) relayed, because a request for addresses went unanswered",
                 hint:
-                    "a peer does not answer if it is offline, stores nothing for others, runs an older version, or has "
+                    "a node does not answer if it is offline, stores nothing for others, runs an older version, or has "
                     + "[links] enabled = false")
         }
     }
@@ -126,7 +126,7 @@ extension ReachAdvice {
         case .unavailable:
             return Finding(
                 .note, "network", "LAN discovery is unavailable" + (discoveryProblem.map { ": \($0)" } ?? ""),
-                hint: "install and start avahi-daemon, so that peers on the LAN find each other even without the broker"
+                hint: "install and start avahi-daemon, so that nodes on the LAN find each other even without the broker"
             )
         }
     }

@@ -45,7 +45,7 @@ extension MachineStatus {
         return Finding(
             .attention, .ownerMissing,
             "nothing is being backed up: the owner key is missing, or a recovery did not finish",
-            hint: "stop the node and run `quloud recover`; to only store data for peers, set [owner] enabled = false")
+            hint: "stop the node and run `quloud recover`; to only store data for members, set [owner] enabled = false")
     }
 
     package var volumes: Finding? {
@@ -104,7 +104,7 @@ extension MachineStatus {
         let effect =
             linked == 0
             ? "backups, audits and restores cannot run"
-            : "backups cannot run, and audits and restores reach only \(HumanText.count(linked, "linked peer"))"
+            : "backups cannot run, and audits and restores reach only \(HumanText.count(linked, "linked holder"))"
         return Finding(
             .attention, .brokerAway, "the broker is unreachable: \(effect)",
             hint: "start the broker or check the connection to it; the node reconnects automatically"
@@ -123,7 +123,7 @@ extension MachineStatus {
             Finding(
                 .attention, .brokerTwice,
                 "the network is split between two brokers: \(SafeText.line($0.name)) runs a second one at "
-                    + "\(SafeText.line($0.address)) with the same recovery phrase, and some peers connect to it",
+                    + "\(SafeText.line($0.address)) with the same recovery phrase, and some members connect to it",
                 hint: "keep only one broker: stop the other node and set its [broker] listen back to 127.0.0.1")
         }
     }

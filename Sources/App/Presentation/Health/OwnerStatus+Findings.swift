@@ -185,7 +185,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     isShortageBrief ? .note : .attention, .chunksBelowQuorum, shortageText,
-                    hint: "the running node uploads more copies once enough holders are online and have space; "
+                    hint: "the running node uploads more replicas once enough holders are online and have space; "
                         + "run `quloud heal` to try now"))
         }
         if endedLeases > 0 {
@@ -229,14 +229,14 @@ extension OwnerStatus {
     private func copiesText(_ total: Int, _ count: (Holder) -> Int) -> String {
         let names = holders.filter { count($0) > 0 }.map { SafeText.line(Self.title(of: $0)) }
         let place = names.isEmpty ? "" : " on \(HumanText.shortList(names))"
-        return "\(HumanText.count(total, "copy", "copies"))\(place) \(total == 1 ? "is" : "are")"
+        return "\(HumanText.count(total, "replica"))\(place) \(total == 1 ? "is" : "are")"
     }
 
     /// Recoverability covers only the latest backups, whereas chunks are counted over all snapshots.
     private var lossText: String {
         let backups = recoverability?.backups ?? []
         let affected = backups.filter { $0.lostBytes > 0 }.map(\.title)
-        let state = chunksInPieces == 0 ? "has no copy left" : "has too few copies or pieces left to be restored"
+        let state = chunksInPieces == 0 ? "has no replica left" : "has too few replicas or pieces left to be restored"
         let chunks = HumanText.count(chunksWithoutReplica, "chunk")
         guard affected.isEmpty else {
             return "some data in \(HumanText.shortList(affected)) \(state) (\(chunks) in total)"
@@ -249,14 +249,14 @@ extension OwnerStatus {
         let backups = recoverability?.backups ?? []
         let affected = backups.filter { $0.storedSpareHolders < $0.wantedSpareHolders }
         let chunks = HumanText.count(chunksBelowQuorum, "chunk")
-        var state = chunksInPieces == 0 ? "fewer copies than required" : "fewer copies or pieces than required"
+        var state = chunksInPieces == 0 ? "fewer replicas than required" : "fewer replicas or pieces than required"
         guard let first = affected.first else {
-            let subject = backups.isEmpty ? "some" : "the latest backups have enough copies, but other"
+            let subject = backups.isEmpty ? "some" : "the latest backups have enough replicas, but other"
             return "\(subject) data has \(state) (\(chunks))"
         }
         let (stored, wanted) = (first.storedSpareHolders, first.wantedSpareHolders)
         let areAlike = affected.allSatisfy { $0.storedSpareHolders == stored && $0.wantedSpareHolders == wanted }
-        if chunksInPieces == 0, areAlike, stored >= 0 { state = "only \(stored + 1) of \(wanted + 1) copies" }
+        if chunksInPieces == 0, areAlike, stored >= 0 { state = "only \(stored + 1) of \(wanted + 1) replicas" }
         return "some data in \(HumanText.shortList(affected.map(\.title))) has \(state) (\(chunks) in total)"
     }
 

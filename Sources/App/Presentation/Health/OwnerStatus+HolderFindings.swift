@@ -11,7 +11,7 @@ extension OwnerStatus {
             let label = holder.label.isEmpty ? "node \(shortID(holder.node))" : holder.label
             let name = SafeText.line(holder.name ?? label)
             return [
-                holder.runs?.finding(about: name, effect: "its copies cannot be audited or restored"),
+                holder.runs?.finding(about: name, effect: "its replicas cannot be audited or restored"),
                 leaving(holder, name, time), wrongClock(holder, name), avoided(holder, name), failedStore(holder, name),
                 silence(holder, name, isTooMany: isTooMany, time),
             ].compactMap(\.self)
@@ -20,7 +20,7 @@ extension OwnerStatus {
 
     private func leaving(_ holder: Holder, _ name: String, _ time: TimeText) -> Finding? {
         guard let end = holder.leavesAt else { return nil }
-        let copies = HumanText.count(holder.valid + holder.unproved + holder.suspect, "copy", "copies")
+        let copies = HumanText.count(holder.valid + holder.unproved + holder.suspect, "replica")
         let what =
             holder.asksBackBytes.map {
                 "\(name) has asked you to move \(HumanText.bytes(Int($0))) elsewhere by \(time.date(end))"
@@ -43,7 +43,7 @@ extension OwnerStatus {
         guard let record = holder.record, let reason = record.avoidedFor else { return nil }
         let why =
             reason == .losses
-            ? "it lost \(HumanText.count(record.failures, "copy", "copies")) in the last 30 days"
+            ? "it lost \(HumanText.count(record.failures, "replica")) in the last 30 days"
             : "it answered only \(Int((record.presence ?? 0) * 100)) % of the checks in the last 30 days"
         return Finding(
             .note, .holderAvoided, of: name, "uploads prefer other holders to \(name): \(why)",
@@ -60,7 +60,7 @@ extension OwnerStatus {
                 "the store of \(name) is read-only, so it takes no new data", hint: hint)
         }
         return Finding(
-            .attention, .holderStoreFailed, of: name, "the store of \(name) is unusable, so its copies do not count",
+            .attention, .holderStoreFailed, of: name, "the store of \(name) is unusable, so its replicas do not count",
             hint: "\(hint); if its data is gone, run `quloud friends lost \(Wording.argument(Self.title(of: holder)))`")
     }
 
@@ -72,7 +72,7 @@ extension OwnerStatus {
             !isTooMany && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
             "\(name) is offline (last seen \(time.words(holder.lastSeen)))"
                 + (isTooMany && isCutOff ? "; too many holders are offline for a complete restore" : ""),
-            hint: "check that it is switched on; its copies will be replaced after "
+            hint: "check that it is switched on; its replicas will be replaced after "
                 + "\(HumanText.duration(Duration(reported: graceSeconds))) offline")
     }
 }

@@ -28,7 +28,7 @@ extension Recoverability {
                 .attention, .keyUnobtainable, of: vault,
                 "\(people) cannot obtain the key to vault \(name): \(keys.first?.problem ?? "")",
                 hint: "start the offline nodes and run `quloud requests`, or choose other trustees with "
-                    + "`quloud vault trust \(Wording.argument(name)) FRIEND...`")
+                    + "`quloud vault trust \(Wording.argument(name)) MEMBER...`")
         }
     }
 
@@ -42,12 +42,12 @@ extension Recoverability {
             canBeFixed
             ? "run `quloud heal` to copy it off site"
             : site.isEmpty
-                ? "add a bucket or a friend, or unplug a disk that is marked --off-site and keep it elsewhere"
+                ? "add a bucket or a member, or unplug a disk that is marked --off-site and keep it elsewhere"
                 : "add a holder at another site"
         return Finding(
             canBeFixed ? .attention : .note, .siteOnly,
             site.isEmpty
-                ? "\(bytes) of \(names) has no copy off site"
+                ? "\(bytes) of \(names) has no replica off site"
                 : "\(bytes) of \(names) would not survive the loss of this site (\(SafeText.line(site)))",
             hint: "\(remedy); `quloud status --if-lost this-site` lists the files")
     }
@@ -72,7 +72,7 @@ private struct Outage {
             }
             guard !isBrokerAway else { return nil }
             return Finding(
-                .attention, .notRestorable, of: name, "\(effect): holders have failed to prove their copies",
+                .attention, .notRestorable, of: name, "\(effect): holders have failed to prove their replicas",
                 hint: "run `quloud audit` to check them again")
         }
         if let broken = unusable.first {
@@ -107,7 +107,7 @@ extension Recoverability.Item {
             return Finding(
                 .note, .recoveryNeedsMachine, of: name,
                 "\(title) could not be recovered with the recovery phrase alone: it depends on a bucket whose node runs on this machine",
-                hint: "add a holder on another machine and raise the number of copies; "
+                hint: "add a holder on another machine and raise the number of replicas; "
                     + "until then, keep a copy of the bucket node's keys elsewhere; \(list)")
         }
         guard storedSpareHolders >= 0 else {

@@ -22,7 +22,7 @@ extension RecoveryGap {
         case .brokerKey:
             Finding(
                 .attention, .settingsUnsaved, of: "broker key",
-                "the current recovery phrase alone could not reconnect you to your peers: "
+                "the current recovery phrase alone could not reconnect you to your holders: "
                     + "no member stores the broker's key for it yet",
                 hint: "keep this node's original recovery phrase, for `quloud recover --old-words-file`, "
                     + "until a member with a current version of Quloud has been online")

@@ -9,14 +9,14 @@ extension StatusReport {
         let safety = isUnchecked ? nil : owner.flatMap { $0.safety(time) }
         switch findings.worst {
         case .good, .note:
-            if isUnchecked { return "The node has just started, and has not checked its peers yet." }
+            if isUnchecked { return "The node has just started, and has not checked its holders yet." }
             if let safety { return safety + "." }
             if owner?.makesFirstSnapshot == true { return "The first backup is running." }
             if let owner, owner.snapshots > 0 { return owner.qualifiedSafety }
             // Whoever has files to lose is not to read that all is well.
             if owner != nil { return "Nothing has been backed up yet." }
             guard let chunks = holder?.chunks, chunks > 0 else { return "All is well." }
-            return "All is well: this node stores \(HumanText.count(chunks, "chunk")) for its peers."
+            return "All is well: this node stores \(HumanText.count(chunks, "chunk")) for other members."
         case .attention:
             let count = findings.count { $0.severity == .attention }
             let needs = count == 1 ? "one thing needs your attention" : "\(count) things need your attention"
@@ -36,7 +36,7 @@ extension OwnerStatus {
         }
         let isWhole = recoverability?.backups.allSatisfy { $0.isWhole || $0.kind == .log } ?? true
         return isWhole
-            ? "Everything can be restored, but some copies are offline."
+            ? "Everything can be restored, but some replicas are offline."
             : "The backups can be restored, but some are missing files."
     }
 
@@ -51,7 +51,7 @@ extension OwnerStatus {
         else { return nil }
         let copies = backups.map { $0.spareHolders + 1 }.min() ?? quorum
         let own = (stores ?? []).filter { $0.isCurrent && $0.problem == nil }.map { SafeText.line($0.name) }
-        let onPeers = stores == nil && chunksInPieces == 0 ? HumanText.count(copies, "peer") : "enough peers"
+        let onPeers = stores == nil && chunksInPieces == 0 ? HumanText.count(copies, "holder") : "enough holders"
         let places = (isAlone == true ? [] : [onPeers]) + own
         guard !places.isEmpty else { return nil }
         var parts = ["Everything is on \(Wording.enumeration(places))"]

@@ -14,7 +14,7 @@ extension StoreStatus {
             add(isReadOnly ? .note : .attention, isFull ? .ownStoreFull : .ownStoreFailed, text, hint ?? "")
         }
         guard !isReadOnly else { return findings }
-        let never = isUnseen ? "this machine has not seen it yet" : "has never had a complete copy"
+        let never = isUnseen ? "this machine has not seen it yet" : "has never had a complete replica"
         let since = currentAt.map { "was last up to date \(time.words($0))" } ?? never
         if isAway, isOverdue(time) {
             add(

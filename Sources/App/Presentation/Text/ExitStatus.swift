@@ -46,7 +46,7 @@ extension Failure.Kind {
             "an argument is invalid, the configuration has errors (each is listed with its line), or a pattern "
                 + "excludes a path that you asked to back up"
         case .partly:
-            "some files could not be read or were not restored exactly, data has fewer copies than required, or a "
+            "some files could not be read or were not restored exactly, data has fewer replicas than required, or a "
                 + "holder gave no proof; run `quloud status`"
         case .loss:
             "reported by audit, status, doctor, drill and scrub; run `quloud heal`, or wait for the running node "

@@ -35,8 +35,8 @@ package enum HumanText {
 
     /// How far too few nodes keep the catalog head: "only 2 of 3 peers store it so far"
     package static func keepers(of copies: Int, _ quorum: Int) -> String {
-        guard copies > 0 else { return "no peer stores it yet" }
-        return "only \(number(copies)) of \(number(quorum)) peers \(copies == 1 ? "stores" : "store") it so far"
+        guard copies > 0 else { return "no holder stores it yet" }
+        return "only \(number(copies)) of \(number(quorum)) holders \(copies == 1 ? "stores" : "store") it so far"
     }
 
     /// "1,234,567"

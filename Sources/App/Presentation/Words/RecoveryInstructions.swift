@@ -47,7 +47,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
         case .host(let listen):
             steps = [
                 step(
-                    "Point the address that your peers use at the new machine; they will reconnect automatically. "
+                    "Point the address that the other members use at the new machine; they reconnect automatically. "
                         + "Run this and enter the recovery phrase:",
                     "\(program) recover --listen \(listen)\(strangers)")
             ]
@@ -115,7 +115,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
         case .host(let listen):
             let port = listen.split(separator: ":").last ?? ""
             return [
-                open, "Point the address that your friends use at the new machine.",
+                open, "Point the address that the other members use at the new machine.",
                 "Choose “It started the network”, with port \(port), and enter the phrase.",
             ]
         case .member(let address, let name):

@@ -26,7 +26,7 @@ package struct ShareSheet: Sendable {
             \(Paper.list(words))
             <h2>To read the files</h2>
             <p>On a machine that has joined the same Quloud network, run<br><code>quloud open --to FOLDER</code><br>
-            and enter the words when asked. The files are restored to FOLDER. If the command finds nothing, either
+            and enter the share code when asked. The files are restored to FOLDER. If the command finds nothing, either
             some of the machines that store the files are offline, or the owner has ended the share.</p>
             """)
     }

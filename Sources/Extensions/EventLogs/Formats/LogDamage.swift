@@ -47,12 +47,12 @@ extension LogDamage: ExplainedError {
                 hint: "no holder has this batch; find the cause before you trust this machine again")
         case .batch(.holders):
             Failure(
-                .failed, "\(place): the holders' copy does not match the custody log",
+                .failed, "\(place): the holders' replica does not match the custody log",
                 hint: "check whether this node's keys have been compromised")
         case .copy:
             Failure(
                 .failed, "\(place): the local copy is unreadable",
-                hint: "find out what modified logs.sqlite; the holders' copy is intact, and queries use it")
+                hint: "find out what modified logs.sqlite; the holders' replica is intact, and queries use it")
         case .unlisted:
             Failure(
                 .failed, "\(place): the batch was missing on this machine, so queries skipped it",
@@ -60,7 +60,7 @@ extension LogDamage: ExplainedError {
         case .event(let number, let byte):
             Failure(
                 .failed, "log \(log), event \(number): byte \(byte + 1) was modified on this machine",
-                hint: "find out what modified logs.sqlite; the holders' copy is intact, and queries use it")
+                hint: "find out what modified logs.sqlite; the holders' replica is intact, and queries use it")
         case .waiting(let number):
             Failure(
                 .failed, "log \(log), event \(number): the event was modified before it was uploaded",

@@ -47,13 +47,14 @@ package struct TrustVaultRequest: Operation {
                     ?? (labelled.count == 1 ? labelled[0].id : nil)
             else {
                 throw Failure(
-                    .notFound, labelled.isEmpty ? "there is no peer named \(name)" : "several peers are named \(name)",
+                    .notFound,
+                    labelled.isEmpty ? "there is no member named \(name)" : "several members are named \(name)",
                     hint: "use a name from `quloud friends`, or a full node id")
             }
             guard one != node.node else {
                 throw Failure(
                     .usage, "this node cannot be its own trustee",
-                    hint: "choose other peers, which stay available when this machine is gone")
+                    hint: "choose other members, which stay available when this machine is gone")
             }
             return one
         }

@@ -97,9 +97,9 @@ extension VaultWish {
 
 extension NodeServices {
     /// The node that people mean by a member's name or a full id.
-    package func peer(called name: String, hint: String = "run `quloud friends` to list the peers") throws -> NodeID {
+    package func peer(called name: String, hint: String = "run `quloud friends` to list the members") throws -> NodeID {
         guard let found = friends.node(called: name) ?? NodeID(hex: name) else {
-            throw Failure(.notFound, "there is no peer named \(name)", hint: hint)
+            throw Failure(.notFound, "there is no member named \(name)", hint: hint)
         }
         return found
     }

@@ -142,7 +142,7 @@ extension TrustError: ExplainedError {
                 .usage,
                 "a vault needs 1 to \(ThresholdKey.totalMax) different trustees, and --need must be between "
                     + "1 and their number",
-                hint: "name each trustee once; `quloud friends` lists the peers")
+                hint: "name each trustee once; `quloud friends` lists the members")
         case .notEntitled:
             Failure(
                 .notFound, "no online trustee has a key to that vault for you",

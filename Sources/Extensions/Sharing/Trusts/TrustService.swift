@@ -116,7 +116,7 @@ package struct TrustService: Sendable {
         guard let state = try await context.catalog.trust(of: vault) else {
             throw Failure(
                 .notFound, "vault \(vault) has no trustees",
-                hint: "choose them with `quloud vault trust \(Wording.argument(vault)) FRIEND...`")
+                hint: "choose them with `quloud vault trust \(Wording.argument(vault)) MEMBER...`")
         }
         return state
     }

@@ -28,7 +28,7 @@ extension NodeEvent {
             .init(
                 .warning, "A change of the recovery phrase was interrupted, so the old phrase stays in effect.",
                 [.subject])
-        case .clockOff: .init(.warning, "This machine's clock differs from its peers' clocks.", [.subject])
+        case .clockOff: .init(.warning, "This machine's clock differs from the other nodes' clocks.", [.subject])
         case .pageServed: .init(.info, "The web UI is available.", [.address], isKept: false)
         case .pageMoved: .init(.info, "The web UI's port is in use, so it is served on another port.", [.address])
         case .pageFailed: .init(.warning, "The web UI is unavailable; the node runs without it.", [.address, .error])
@@ -82,10 +82,12 @@ extension NodeEvent {
 
     private var ofLinks: EventMeaning? {
         switch self {
-        case .linkOpened: .init(.debug, "A direct link to a peer was opened.", [.subject], isKept: false)
-        case .linkClosed: .init(.debug, "A direct link to a peer ended.", [.subject], isKept: false)
+        case .linkOpened: .init(.debug, "A direct link to a member was opened.", [.subject], isKept: false)
+        case .linkClosed: .init(.debug, "A direct link to a member ended.", [.subject], isKept: false)
         case .linkPortFailed:
-            .init(.warning, "The node cannot listen on its link port, or cannot save its peers' addresses.", [.subject])
+            .init(
+                .warning, "The node cannot listen on its link port, or cannot save other members' addresses.",
+                [.subject])
         case .portMapped: .init(.info, "The router forwards a port to this node.", [.subject])
         case .portMappingFailed: .init(.warning, "The router did not forward a port to this node.", [.subject])
         default: nil
@@ -127,21 +129,23 @@ extension NodeEvent {
         case .auditFinished: .init(.info, "An audit finished.", [.challenged, .valid, .silentNodes, .lost, .seconds])
         case .replicaLost:
             .init(
-                .warning, "A holder has lost its copy of a chunk.", [.chunkID, .nodeID, .reason, .friend], isKept: false
+                .warning, "A holder has lost its replica of a chunk.", [.chunkID, .nodeID, .reason, .friend],
+                isKept: false
             )
         case .holderGivenUp:
             .init(
                 .warning,
-                "A holder was unresponsive for too long, so its copies were declared lost and will be replaced.",
+                "A holder was unresponsive for too long, so its replicas were declared lost and will be replaced.",
                 [.nodeID, .replicas, .friend])
         case .healFinished:
             .init(
-                .info, "A repair finished, having replaced as many missing copies as it could.",
+                .info, "A repair finished, having replaced as many missing replicas as it could.",
                 [.chunks, .replicas, .stillBelow, .unrecoverable, .moved, .toMove, .seconds])
         case .chunkUnhealed: .init(.warning, "A chunk cannot be repaired.", [.subject], isKept: false)
         case .placingBehind:
             .init(
-                .warning, "Data from earlier backups still has too few copies, or new data may not fit on the holders.",
+                .warning,
+                "Data from earlier backups still has too few replicas, or new data may not fit on the holders.",
                 [.subject])
         case .placingWeaker:
             .init(.warning, "A backup reuses chunks that have less redundancy than it requires.", [.subject])
@@ -157,7 +161,7 @@ extension NodeEvent {
         case .pruneFinished: .init(.info, "Chunks that no snapshot needs were pruned.", [.chunks, .bytes, .seconds])
         case .shareMade: .init(.info, "A share was created.", [.share, .files, .bytes])
         case .shareEnded:
-            .init(.info, "A share was ended; holders no longer serve the data that was encrypted for it.", [.share])
+            .init(.info, "A share was ended; holders no longer serve the data encrypted for it.", [.share])
         case .keyAsked:
             .init(
                 .warning, "A reader requested the key to a vault. Both the owner's node and the trustees report this.",
@@ -168,14 +172,14 @@ extension NodeEvent {
             .init(
                 .info, "This worker finished an attested job, or the job failed.", [.subject, .vault, .person, .error])
         case .delegateRepaired:
-            .init(.info, "This node restored lost copies for an owner that is away.", [.subject, .replicas])
+            .init(.info, "This node restored lost replicas for an owner that is away.", [.subject, .replicas])
         case .delegateCopiesProved:
-            .init(.info, "Holders proved copies that this owner's delegate had restored.", [.subject, .replicas])
+            .init(.info, "Holders proved replicas that this owner's delegate had restored.", [.subject, .replicas])
         case .delegateRefused:
             .init(.warning, "This node refused a request under a repair token.", [.subject], isKept: false)
         case .leasesRenewed: .init(.info, "Holders renewed leases.", [.replicas], isKept: false)
         case .copiesReleased:
-            .init(.info, "Holders released copies that are no longer needed.", [.replicas], isKept: false)
+            .init(.info, "Holders released replicas that are no longer needed.", [.replicas], isKept: false)
         case .logsKept: .init(.info, "Batches of events were uploaded.", [.batches], isKept: false)
         case .workWaits: .init(.info, "Work is waiting for other work to finish.", [.subject], isKept: false)
         case .workFailed: .init(.warning, "Background work failed, and will be retried.", [.work, .error])
@@ -187,7 +191,7 @@ extension NodeEvent {
         switch self {
         case .chunksExpired: .init(.info, "Released or expired chunks were deleted.", [.chunks], isKept: false)
         case .leasesExtended: .init(.info, "This node extended the leases of a member.", [.friend, .chunks, .until])
-        case .chunksRefused: .init(.warning, "Chunks from peers could not be stored.", [.subject])
+        case .chunksRefused: .init(.warning, "Chunks from members could not be stored.", [.subject])
         case .chunkDamaged:
             .init(.warning, "A stored blob is damaged; its owner will replace it.", [.subject], isKept: false)
         case .chunkMissing:
@@ -196,7 +200,7 @@ extension NodeEvent {
             .init(.info, "A blob that was marked damaged or missing is intact.", [.subject], isKept: false)
         case .scrubFound: .init(.warning, "A scrub found damaged or missing blobs.", [.chunks])
         case .receiptsUnsent: .init(.warning, "Receipts could not be sent; the node will try again.", [.subject])
-        case .questionFailed: .init(.warning, "A peer's request could not be answered.", [.subject])
+        case .questionFailed: .init(.warning, "Another node's request could not be answered.", [.subject])
         case .questionsDropped: .init(.warning, "Requests were dropped because too many were waiting.", [.subject])
         case .ownStoreAttached: .init(.info, "An own disk or bucket is available.", [.subject])
         case .ownStoreDetached: .init(.info, "An own disk was unplugged or ejected.", [.subject])

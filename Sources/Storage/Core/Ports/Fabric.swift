@@ -182,13 +182,14 @@ extension FabricError: ExplainedError {
         switch kind {
         case .unreachable: "check that the broker is running and that `[fabric] broker` has its address"
         case .unable: "check the broker's limits, disk and log; the problem is not on this node"
-        case .denied: "check the broker's credentials and permissions; docs/network/external-broker.md lists the subjects"
+        case .denied:
+            "check the broker's credentials and permissions; docs/network/external-broker.md lists the subjects"
         case .unsuitable: "change the broker's configuration; docs/network/external-broker.md lists what Quloud needs"
         case .firstRelease: Failure.firstRelease("").hint ?? ""
         case .full:
             "raise `[broker] memory_max` or `store_max`, or wait for the holders to catch up; the broker's "
                 + "storage is full"
-        case .timeout, .nobody: "check that the broker and the peers are running, then try again"
+        case .timeout, .nobody: "check that the broker and the other nodes are running, then try again"
         case .tooLarge, .occupied, .failed: "run `quloud doctor` to check the broker"
         }
     }

@@ -42,7 +42,7 @@ extension AcceptChunks {
             context.lanes.alert()
             if error.kind == .unsuitable, reported == nil {
                 reported = error
-                context.note(Note(.chunksRefused, "cannot accept chunks from peers: \(error)"))
+                context.note(Note(.chunksRefused, "cannot accept chunks from members: \(error)"))
             }
             try? await context.time.sleep(for: .seconds(1))
         }

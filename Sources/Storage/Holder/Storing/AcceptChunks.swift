@@ -57,7 +57,8 @@ package struct AcceptChunks: Sendable {
         } catch {
             // The index or the disk does not answer: the tickets come again, here or elsewhere.
             context.note(
-                Note(.chunksRefused, "cannot accept \(Wording.count(candidates.count, "chunk")) from peers: \(error)"))
+                Note(.chunksRefused, "cannot accept \(Wording.count(candidates.count, "chunk")) from members: \(error)")
+            )
             let left = candidates.map { ($0.delivery, Self.afterFailure) }
             return Batch(writer: batch.writer, heartbeat: batch.heartbeat, done: dropped, later: left)
         }
@@ -205,7 +206,9 @@ package struct AcceptChunks: Sendable {
             unsent = await send(batch.receipts)
         } catch {
             context.note(
-                Note(.chunksRefused, "cannot store \(Wording.count(batch.holdings.count, "chunk")) for peers: \(error)")
+                Note(
+                    .chunksRefused, "cannot store \(Wording.count(batch.holdings.count, "chunk")) for members: \(error)"
+                )
             )
         }
         await grace.limit { [unsent] in await settle(batch, unsent: unsent) }

@@ -84,7 +84,7 @@ final class LinkSession: Sendable {
         post(.hello(hello))
         do throws(LinkError) {
             guard try await wait(for: greeted, within: Self.greeting) != nil else {
-                throw LinkError(.silent, "the peer did not say hello")
+                throw LinkError(.silent, "the other node did not say hello")
             }
         } catch {
             close(error)
@@ -178,7 +178,7 @@ final class LinkSession: Sendable {
         }
         let parsed: LinkMessage?
         do throws(WireError) { parsed = try LinkMessage.parse(frame) } catch {
-            return close(LinkError(.garbled, "the peer sent a malformed frame: \(error)"))
+            return close(LinkError(.garbled, "the other node sent a malformed frame: \(error)"))
         }
         guard let message = parsed else { return }
         switch message {
@@ -220,7 +220,7 @@ final class LinkSession: Sendable {
         var rule = SilenceRule(frames: state.withLock(\.frames), progress: link.progress)
         while (try? await time.sleep(for: isLocal ? SilenceRule.intervalOnLAN : SilenceRule.interval)) != nil {
             switch rule.look(frames: state.withLock(\.frames), progress: link.progress) {
-            case .dead: return close(LinkError(.silent, "the peer fell silent"))
+            case .dead: return close(LinkError(.silent, "the other node fell silent"))
             case .ping: post(.ping)
             case .wait: break
             }

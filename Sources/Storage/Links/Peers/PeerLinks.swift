@@ -135,7 +135,7 @@ package final class PeerLinks: Sendable {
     /// Call it after withdrawing a guest.
     package func closeStrangers() {
         for session in allSessions where !admits(session.peer) {
-            session.close(LinkError(.closed, "the peer is no longer a member"))
+            session.close(LinkError(.closed, "the other node is no longer a member"))
         }
     }
 
@@ -228,7 +228,7 @@ package final class PeerLinks: Sendable {
     /// Both sides may have dialled, and a peer that has restarted or moved leaves a dead link behind.
     private func thinOut(_ older: [LinkSession], besides newest: LinkSession) {
         for session in older.dropLast(Self.sessionsMax - 1) {
-            session.close(LinkError(.closed, "the peer has too many links"))
+            session.close(LinkError(.closed, "the other node has too many links"))
         }
         for session in older {
             session.watch()
@@ -276,7 +276,7 @@ package final class PeerLinks: Sendable {
 
     private func serve(_ request: LinkMessage, _ id: UInt32, on session: LinkSession) async {
         guard let rights = rights(of: session.peer) else {
-            return session.close(LinkError(.closed, "the peer is no longer a member"))
+            return session.close(LinkError(.closed, "the other node is no longer a member"))
         }
         switch request {
         case .get(let request):
@@ -354,7 +354,7 @@ package final class PeerLinks: Sendable {
             note(
                 Note(
                     .linkPortFailed,
-                    "cannot save the peers' addresses, which restores need without the broker: \(error)"))
+                    "cannot save other members' addresses, which restores need without the broker: \(error)"))
         }
     }
 

@@ -49,7 +49,7 @@ package struct Succession: Sendable {
         }
         throw Failure(
             .usage, "the broker host \(roster.hostName) is online",
-            hint: "add --force to continue without it; the copies that it stores will no longer count")
+            hint: "add --force to continue without it; the replicas that it stores will no longer count")
     }
 
     /// Writes the files with which the node becomes the host once its settings say so.
@@ -103,7 +103,7 @@ package struct Succession: Sendable {
         guard isForced || unknown.isEmpty || notice.formerNumber >= roster.number else {
             throw Failure(
                 .partly, "\(name) took over with an older member list, in which \(Wording.subject(unknown)) missing",
-                hint: "have \(name) invite them first, or add --force to give up the copies that they store")
+                hint: "have \(name) invite them first, or add --force to give up the replicas that they store")
         }
         try state.formerRoster.write(known)
         try state.authority.write(authority)

@@ -85,7 +85,8 @@ struct BackupProtection: Sendable {
                 .note(
                     Note(
                         .placingBehind,
-                        "some data from earlier backups still has too few copies: \(Failure(explaining: error).message)"
+                        "some data from earlier backups still has too few replicas: "
+                            + Failure(explaining: error).message
                     )))
         }
     }

@@ -352,7 +352,7 @@ package struct Heal: Sendable {
     private static func loss(of chunk: CatalogChunk, _ remade: SourceResealer.Remade) -> Note {
         guard case .differs(let path, let library) = remade else {
             return Note(
-                .chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be repaired: no copy is left")
+                .chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be repaired: no replica is left")
         }
         return Note(
             .chunkUnhealed, subject: String(decoding: path, as: UTF8.self),

@@ -72,7 +72,7 @@ extension ReachAdvice {
             return Barrier(
                 problem: "the router's address is \(routerAddress), but the broker sees this node at \(seenAddress), "
                     + "so its traffic passes a VPN, a proxy or another NAT",
-                remedy: "if peers cannot connect, \(Self.ipv6OrVPN)")
+                remedy: "if members cannot connect, \(Self.ipv6OrVPN)")
         }
     }
 

@@ -132,7 +132,7 @@ package struct NodeServices: Sendable {
     func refuseStranger() throws(Failure) {
         guard isStranger else { return }
         throw Failure(
-            .notFound, "this node has joined with a link, so it has no friends and hosts nobody",
+            .notFound, "this node has joined with a link, so it is not a member and hosts nobody",
             hint: "`quloud status` lists its holders")
     }
 

@@ -61,8 +61,8 @@ extension OwnerService {
     package func requireNetwork(for command: String) throws(Failure) {
         guard context.settings.isAlone else { return }
         throw Failure(
-            .usage, "`quloud \(command)` is about copies on peers, and this node has none",
-            hint: "each own store has a complete copy; to add one, run `quloud stores add NAME FOLDER`")
+            .usage, "`quloud \(command)` is about replicas on holders, and this node has none",
+            hint: "each own store has a complete replica; to add one, run `quloud stores add NAME FOLDER`")
     }
 
     /// For work that reads the backups. Without the disks, a drill would record a loss, and a reseal would stop halfway.

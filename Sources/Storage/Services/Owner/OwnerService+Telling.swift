@@ -36,7 +36,7 @@ extension OwnerService {
         let size = "\(Wording.count(report.files, "file")) (\(Wording.bytes(report.bytes)))"
         var parts = ["saved snapshot \(report.snapshot.prefix(12)): \(size)"]
         if report.problems > 0 { parts.append("incomplete, with \(Wording.count(report.problems, "problem"))") }
-        parts.append(report.isProtected ? "all required copies are stored" : "too few copies so far")
+        parts.append(report.isProtected ? "all required replicas are stored" : "too few replicas so far")
         let offline: [NodeID] = (report.offlineHolders ?? []).compactMap { NodeID(hex: $0) }
         if !report.isProtected, !offline.isEmpty {
             let name = await peerNaming()
@@ -52,7 +52,7 @@ extension OwnerService {
         let name = await peerNaming()
         func list(_ nodes: Set<NodeID>) -> String { nodes.map(name).sorted().joined(separator: ", ") }
         var text =
-            "audit verified \(Wording.number(result.valid)) of \(Wording.count(result.challenged, "copy", "copies"))"
+            "audit verified \(Wording.number(result.valid)) of \(Wording.count(result.challenged, "replica"))"
         if !result.lost.isEmpty {
             text += "; \(Wording.number(result.lost.count)) lost on \(list(Set(result.lost.map(\.node))))"
         }
@@ -60,7 +60,7 @@ extension OwnerService {
         let unasked = Set(result.unasked.filter { $0.value > 0 }.keys)
         if !unasked.isEmpty { text += "; could not ask \(list(unasked)) without the broker" }
         if result.released > 0 {
-            text += "; released \(Wording.count(result.released, "excess copy", "excess copies"))"
+            text += "; released \(Wording.count(result.released, "excess replica"))"
         }
         logger.tell(
             .auditFinished, text,
@@ -73,7 +73,7 @@ extension OwnerService {
             let report = ReplicaReport(finding, label: "")
             let holder = name(finding.node)
             logger.tell(
-                .replicaLost, "the copy of chunk \(finding.chunk.short) on \(holder) is lost",
+                .replicaLost, "the replica of chunk \(finding.chunk.short) on \(holder) is lost",
                 [
                     .chunkID: .string(report.chunk), .nodeID: .string(report.node), .friend: .string(holder),
                     .reason: .string(report.reason),
@@ -83,7 +83,7 @@ extension OwnerService {
 
     func tell(givenUp node: NodeID, _ replicas: Int) async {
         let name = await peerNaming()(node)
-        let copies = Wording.count(replicas, "copy", "copies")
+        let copies = Wording.count(replicas, "replica")
         logger.tell(
             .holderGivenUp, "\(name) was unresponsive for too long; declared \(copies) on it lost",
             [.nodeID: .string(node.description), .friend: .string(name), .replicas: .integer(replicas)])
@@ -93,12 +93,12 @@ extension OwnerService {
         guard result.chunks + result.moved > 0 else { return }
         var text = "repaired \(Wording.number(result.healed)) of \(Wording.count(result.chunks, "chunk"))"
         if result.stillBelow > 0 {
-            text += "; \(Wording.count(result.stillBelow, "still has", "still have")) too few copies"
+            text += "; \(Wording.count(result.stillBelow, "still has", "still have")) too few replicas"
         }
         if !result.unrecoverable.isEmpty {
-            text += "; \(Wording.count(result.unrecoverable.count, "has", "have")) no copy left"
+            text += "; \(Wording.count(result.unrecoverable.count, "has", "have")) no replica left"
         }
-        if result.moved > 0 { text += "; moved \(Wording.count(result.moved, "copy", "copies")) to other holders" }
+        if result.moved > 0 { text += "; moved \(Wording.count(result.moved, "replica")) to other holders" }
         logger.tell(
             .healFinished, text,
             [

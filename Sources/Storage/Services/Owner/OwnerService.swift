@@ -349,7 +349,7 @@ package struct OwnerService: Sendable {
         let renewed = try await RenewLeases(context, isRoutine: isRoutine).run()
         if renewed > 0 {
             logger.tell(
-                .leasesRenewed, "renewed the leases on \(Wording.count(renewed, "copy", "copies"))",
+                .leasesRenewed, "renewed the leases on \(Wording.count(renewed, "replica"))",
                 [.replicas: .integer(renewed)])
         }
         return renewed
@@ -361,7 +361,7 @@ package struct OwnerService: Sendable {
         if result.released > 0 {
             logger.tell(
                 .copiesReleased,
-                "holders released \(Wording.count(result.released, "copy", "copies")) that no snapshot needs",
+                "holders released \(Wording.count(result.released, "replica")) that no snapshot needs",
                 [.replicas: .integer(result.released)])
         }
         return result

@@ -18,7 +18,7 @@ extension ReplicaReport {
             case .unproved: "not verified yet"
             case .suspect(_, let tries): "the holder postponed the proof \(tries == 1 ? "once" : "\(tries) times")"
             case .lost(.admitted, _): "the holder no longer has it"
-            case .lost(.damaged, _): "the holder reports that its copy is damaged"
+            case .lost(.damaged, _): "the holder reports that its replica is damaged"
             case .lost(.refuted, _): "the holder's proof was wrong"
             case .lost(.silent, _): "the holder was offline for the whole grace period"
             case .lost(.expired, _): "the lease expired, and the holder no longer has it"

@@ -100,6 +100,6 @@ extension Failure {
     package static func damagedKey(at site: StoreSite) -> Failure {
         Failure(
             .wrongKey, "the key file of the store in \(site.place) is missing or damaged",
-            hint: "recover from another store or from peers; the recovered node then repairs the file")
+            hint: "recover from another store or from holders; the recovered node then repairs the file")
     }
 }

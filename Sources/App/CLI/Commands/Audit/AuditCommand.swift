@@ -25,7 +25,7 @@ struct AuditCommand: Command {
     var card: RawText?
 
     static let definition = CommandDefinition(
-        name: "audit", summary: "verify that peers still store your backups",
+        name: "audit", summary: "verify that holders still store your backups",
         options: [
             Option("all", alias: "read-data"), Option("sample", value: "N"), Option("node", value: "ID"),
             Option("chunk", value: "ID"), Option("from-source"),
@@ -35,18 +35,18 @@ struct AuditCommand: Command {
             Usage: quloud audit [options]
 
             Makes holders prove that they still have every byte of your data, and records the results. If a
-            copy is lost, the command names the chunk, the holder and the reason, and exits with status 4. Run
-            `quloud heal` to replace lost copies. `quloud check` is the same command.
+            replica is lost, the command names the chunk, the holder and the reason, and exits with status 4.
+            Run `quloud heal` to replace lost replicas. `quloud check` is the same command.
 
-            Most copies are checked by aggregate proof, which needs no local data. While the broker is
-            unreachable, only peers with a direct link are checked; if any is left out, the exit status is 3.
+            Most replicas are checked by aggregate proof, which needs no local data. While the broker is
+            unreachable, only holders with a direct link are checked; if any is left out, the exit status is 3.
 
             Options:
-              --all               audit every copy (default; alias: --read-data)
-              --sample N          audit N copies chosen at random
-              --node ID           audit only the copies on this peer; a prefix of its id is enough
-              --chunk ID          audit only the copies of this chunk; a prefix of its id is enough
-              --from-source       compare every copy with its local file, if that is unchanged, instead of
+              --all               audit every replica (default; alias: --read-data)
+              --sample N          audit N replicas chosen at random
+              --node ID           audit only the replicas on this holder; a prefix of its id is enough
+              --chunk ID          audit only the replicas of this chunk; a prefix of its id is enough
+              --from-source       compare every replica with its local file, if that is unchanged, instead of
                                   using aggregate proofs; this reads and encrypts the files again
               --write-card FILE   write an audit token to FILE. It lets another member audit the data backed
                                   up so far, but not read or delete it. Never give it to one of your

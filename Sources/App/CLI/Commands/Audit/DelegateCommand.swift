@@ -15,7 +15,7 @@ enum DelegateCommand {
                    quloud delegate revoke NAME
                    quloud delegate decline NAME
 
-            A member with your repair token audits your copies, renews their leases and replaces lost ones
+            A member with your repair token audits your replicas, renews their leases and replaces lost ones
             while this machine is off. It gets none of your keys, and cannot read or delete your data or change
             your snapshots. Holders that run an older release take no part.
 

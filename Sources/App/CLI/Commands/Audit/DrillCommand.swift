@@ -14,8 +14,8 @@ struct DrillCommand: Command {
         help: """
             Usage: quloud drill [SET...] [options]
 
-            Test-restores random files from the newest snapshot of each backup set, as if this machine were
-            lost: all data comes from peers. Each file is compared with the local file, if that has not
+            Runs a trial restore of random files from the newest snapshot of each backup set, as if this machine
+            were lost: all data comes from holders. Each file is compared with the local file, if that has not
             changed. Nothing is written to disk. Exits with status 4 if a file could not be restored.
 
             The daemon also runs drills automatically; see [drill] in the configuration.

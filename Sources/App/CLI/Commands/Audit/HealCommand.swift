@@ -6,18 +6,18 @@ import QuloudServices
 /// `quloud heal`: replace lost replicas now.
 enum HealCommand {
     static let definition = CommandDefinition(
-        name: "heal", summary: "repair backups by replacing lost copies",
+        name: "heal", summary: "repair backups by replacing lost replicas",
         options: [Option("accept-losses")],
         help: """
             Usage: quloud heal [options]
 
-            Uploads new copies of every chunk that has too few valid ones, and lists the files and snapshots
-            that have lost data. Exits with status 3 if too few peers accepted some chunks, or if no copy is
-            left to repair them from.
+            Uploads new replicas of every chunk that has too few valid ones, and lists the files and snapshots
+            that have lost data. Exits with status 3 if too few holders accepted some chunks, or if no replica
+            is left to repair them from.
 
             Options:
-              --accept-losses     stop reporting unrecoverable data in the status. If a peer comes back
-                                  with that data, its copies count again
+              --accept-losses     stop reporting unrecoverable data in the status. If a holder comes back
+                                  with that data, its replicas count again
 
             Examples:
               quloud heal

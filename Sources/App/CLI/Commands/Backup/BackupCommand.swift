@@ -59,9 +59,9 @@ struct BackupCommand: Command {
                    PROGRAM | quloud backup --stdin NAME
                    quloud backup [--stdin-filename NAME] --stdin-from-command -- PROGRAM [ARGUMENT...]
 
-            Encrypts and uploads new and changed data, waits until peers have stored the required number of
-            copies, and records a snapshot. Exits with status 3 if some files could not be read, or if some
-            data has too few copies; the daemon then keeps looking for more peers.
+            Encrypts and uploads new and changed data, waits until holders have stored the required number of
+            replicas, and records a snapshot. Exits with status 3 if some files could not be read, or if some
+            data has too few replicas; the daemon then keeps looking for more holders.
 
             SET is the name of a backup set (see `quloud help sets`), which supplies the folders, excludes,
             before and after commands, and retention policy. For a path with the same name, write ./NAME.

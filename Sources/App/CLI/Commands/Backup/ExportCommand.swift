@@ -12,21 +12,21 @@ struct ExportCommand: Command {
     var paths: [RawText]
 
     static let definition = CommandDefinition(
-        name: "export", summary: "write backups to a disk that you carry to a peer",
+        name: "export", summary: "write backups to a disk that you carry to a holder",
         options: [],
         help: """
             Usage: quloud export FOLDER [PATH...] [options]
 
             Use this when uploading would take too long. Export backs up each PATH, which may also be the name
             of a backup set. It makes FOLDER on the disk a temporary holder, and writes to it every chunk that
-            has too few copies on peers. The disk contains only encrypted chunks. Take it to the peer and run
-            `quloud import` there.
+            has too few replicas on holders. The disk contains only encrypted chunks. Take it to the holder and
+            run `quloud import` there.
 
             Afterwards, `quloud status` shows the disk as an offline holder. Once [audit] grace has passed,
-            your node looks for the chunks elsewhere and finds them on that peer.
+            your node looks for the chunks elsewhere and finds them on that holder.
 
-            Export uploads only the snapshot list, and forgets no snapshots. The disk gets one copy of the
-            data; the daemon uploads any further copies that the replication factor requires. Exits with
+            Export uploads only the snapshot list, and forgets no snapshots. The disk gets one replica of the
+            data; the daemon uploads any further replicas that the replication factor requires. Exits with
             status 3 if some files or chunks were not written to the disk.
 
             Examples:
@@ -66,7 +66,7 @@ struct ImportCommand: Command {
     var folder: RawText
 
     static let definition = CommandDefinition(
-        name: "import", summary: "import a peer's exported backups from a disk",
+        name: "import", summary: "import a member's exported backups from a disk",
         options: [],
         help: """
             Usage: quloud import FOLDER [options]

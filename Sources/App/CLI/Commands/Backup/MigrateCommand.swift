@@ -30,7 +30,7 @@ struct MigrateCommand: Command {
 
             The password is read from the program's usual variables (RESTIC_PASSWORD_FILE, BORG_PASSCOMMAND
             and so on); otherwise Quloud prompts for it. REPOSITORY defaults to RESTIC_REPOSITORY or
-            BORG_REPO. Exits with status 3 if some snapshots could not be imported or have too few copies.
+            BORG_REPO. Exits with status 3 if some snapshots could not be imported or have too few replicas.
 
             Options:
               --set NAME          backup set to import the snapshots into

@@ -5,19 +5,19 @@ import QuloudServices
 /// `quloud plan`: copies or pieces, and how many.
 enum PlanCommand {
     static let definition = CommandDefinition(
-        name: "plan", summary: "compare full copies with erasure coding for your peers",
+        name: "plan", summary: "compare full replicas with erasure coding for your holders",
         options: [Option("nodes", value: "N"), Option("lost", value: "PERCENT")],
         help: """
             Usage: quloud plan [options]
 
-            Compares redundancy settings. For each, it shows the space needed, how many peers can be lost at
+            Compares redundancy settings. For each, it shows the space needed, how many holders can be lost at
             the same time, and the probability of losing more than that. "4 of 8 pieces" means erasure coding:
-            each chunk is spread over 8 peers, any 4 of which can restore it. To use erasure coding, set
+            each chunk is spread over 8 holders, any 4 of which can restore it. To use erasure coding, set
             [owner] pieces, or pieces in a backup set.
 
             Options:
-              --nodes N           number of peers, 2 to 30 (default: those seen in the last 30 days)
-              --lost PERCENT      chance of losing a given peer within a month, 1 to 50 (default: 2)
+              --nodes N           number of holders, 2 to 30 (default: those seen in the last 30 days)
+              --lost PERCENT      chance of losing a given holder within a month, 1 to 50 (default: 2)
 
             Examples:
               quloud plan

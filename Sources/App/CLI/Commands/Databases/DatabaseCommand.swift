@@ -34,7 +34,7 @@ enum DatabaseCommand {
             restore     restores a database to a file. The file appears under its name only after it has
                         been verified against the backup and opened with SQLite. Stop the program that uses
                         a database before you replace it
-            drill       test-restores the newest version of each database from peers alone, then deletes the
+            drill       restores the newest version of each database from holders alone, then deletes the
                         restored file. The daemon also does this automatically; see [drill] in the
                         configuration
 

@@ -26,7 +26,7 @@ enum LogCommand {
                    quloud log trim NAME --before TIME
 
             append      append a JSON object as an event, or one per line of standard input. Events are on the
-                        local disk when the command returns; they are uploaded to peers soon after, encrypted
+                        local disk when the command returns; they are uploaded to holders soon after, encrypted
                         like backups
             query       show events by time or by field value, such as "user.name=ada"
             tail        show the latest events; -f waits for more
@@ -39,7 +39,7 @@ enum LogCommand {
             Options:
               --text              append: store lines that are not JSON as {"text": "..."}; a line over
                                   256 KiB is split into several events, marked "continues": true
-              --send              append: upload pending events now, and wait until peers have stored them
+              --send              append: upload pending events now, and wait until holders have stored them
               --from TIME         query: start of the time range. For example "2026-11-01", "2026-11-01T14:30",
                                   "yesterday 14:00", or "2h" for two hours ago
               --to TIME           query: end of the time range, in the same formats. Aliases: --since, --until

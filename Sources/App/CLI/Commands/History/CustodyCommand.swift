@@ -16,7 +16,7 @@ enum CustodyCommand {
             forgotten snapshots, key rotations, and members joining or leaving.
 
             log         lists the entries, newest first; with NAME, only those about that backup set, vault,
-                        event log or peer
+                        event log or member
             verify      reads the whole log and compares it with its signed checkpoint. With NAME, also
                         checks that the versions of that backup set, database or event log form an unbroken
                         sequence. With hashes that you recorded earlier, checks that those versions are in

@@ -21,7 +21,7 @@ struct ForgetCommand: Command {
                    quloud forget --policy [SET...] [--dry-run]
                    quloud forget --keep-daily N [other --keep options] [SET...] [--dry-run]
 
-            Removes snapshots from the history. Their data stays on your peers until `quloud prune` releases
+            Removes snapshots from the history. Their data stays on your holders until `quloud prune` releases
             it. Until then, and for some days afterwards, `quloud undelete` can bring them back. SNAPSHOT is
             an id from `quloud snapshots`, a prefix of one, "latest" or SET@latest.
 

@@ -27,7 +27,7 @@ struct SnapshotsCommand: Command {
                    quloud snapshots pin | unpin SNAPSHOT...
 
             Lists the snapshots by backup set, oldest first: id, time, host, files, size, problems, label,
-            tags and folders. Run `quloud status` to see whether they have the required number of copies.
+            tags and folders. Run `quloud status` to see whether they have the required number of replicas.
 
             pin         exempts snapshots from their set's retention policy; unpin reverses this
 

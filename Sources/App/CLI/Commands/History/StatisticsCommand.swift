@@ -12,7 +12,7 @@ enum StatisticsCommand {
             Usage: quloud stats [options]
 
             Lists each snapshot's size, how much new data it added, and the stored size of that data after
-            compression and encryption. Then shows the totals for all snapshots, and how much each peer
+            compression and encryption. Then shows the totals for all snapshots, and how much each holder
             stores.
 
             Examples:

@@ -11,7 +11,7 @@ enum UndeleteCommand {
         help: """
             Usage: quloud undelete SNAPSHOT [options]
 
-            Brings back a forgotten snapshot while peers still have its data: until `quloud prune`, and for
+            Brings back a forgotten snapshot while holders still have its data: until `quloud prune`, and for
             some days afterwards. SNAPSHOT is an id from `quloud snapshots --forgotten`, or a prefix of one.
             Exits with status 4 if part of the snapshot has been permanently deleted.
 

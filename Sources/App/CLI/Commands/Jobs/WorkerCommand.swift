@@ -24,7 +24,7 @@ enum WorkerCommand {
               enrol       create the attestation key in the TPM, and show six words to compare
 
             For a vault's owner:
-              approve     check the TPM of the peer NAME, and record its PCR values and the digest of its
+              approve     check the TPM of the member NAME, and record its PCR values and the digest of its
                           runtime. Run it again after an update of firmware, kernel or runtime
               list        list the approved workers
               revoke      remove a worker from every policy, and give those vaults new keys

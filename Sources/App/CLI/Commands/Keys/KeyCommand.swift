@@ -34,8 +34,8 @@ enum KeyCommand {
 
             Options:
               --qr                show: also show the phrase as a QR code
-              --paper FILE        show, split: write printable pages with the words, a QR code and recovery
-                                  instructions. FILE is as secret as the phrase
+              --paper FILE        show, split: write printable pages with the phrase or shares, a QR code and
+                                  recovery instructions. FILE is as secret as the phrase
               --need N            split: number of shares needed to rebuild the phrase, at least 2
               --of N              split: total number of shares, at most 15
               --to FILE           join: write the phrase to FILE. Use it with `quloud recover --words-file`

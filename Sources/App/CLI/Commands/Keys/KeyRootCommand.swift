@@ -43,8 +43,8 @@ struct KeyRootCommand: Command {
 
     private static let brokerKeyWarning = """
         The new recovery phrase is active, but it is not yet enough to recover this machine. The broker's
-        key derives from this machine's first phrase, and no peer has stored an encrypted copy of that key:
-        your peers are offline or run an older version of Quloud.
+        key derives from this machine's first phrase, and no holder has stored an encrypted replica of that
+        key: your holders are offline or run an older version of Quloud.
         Start the node, and do NOT destroy the old phrase until `quloud status` stops warning about recovery.
         If you lose this machine before then, recover with the new phrase and add --old-words-file FILE.
 
@@ -52,21 +52,22 @@ struct KeyRootCommand: Command {
 
     static func outcome(copies: Int, quorum: Int, vaults: [String]) -> String {
         guard copies >= quorum else {
-            let stored = copies == 0 ? "not stored on any peer yet" : "stored on only \(copies) of \(quorum) peers"
+            let stored = copies == 0 ? "not stored on any holder yet" : "stored on only \(copies) of \(quorum) holders"
             return """
                 The new recovery phrase is active, but its catalog head is \(stored).
-                Start this node and its peers, and keep the old phrase until `quloud status` stops warning about
+                Start this node and its holders, and keep the old phrase until `quloud status` stops warning about
                 recovery.
 
                 """
         }
         let commands = vaults.map { "quloud key rotate \(Wording.argument(RawText($0).text)) --reseal\n" }.joined()
         return """
-            The new recovery phrase is active, and its catalog head is stored \(quorum == 0 ? "in every store" : "on " + HumanText.count(copies, "peer")).
+            The new recovery phrase is active, and its catalog head is stored \
+            \(quorum == 0 ? "in every store" : "on " + HumanText.count(copies, "holder")).
             Destroy the old phrase. Anyone who has it can still read your existing backups. To prevent that,
             start the node and run:
             \(commands)quloud prune
-            The old phrase becomes useless once peers have deleted the old chunks, two to five weeks later.
+            The old phrase becomes useless once holders have deleted the old chunks, two to five weeks later.
             Your contact card has changed too. Send the new one to everyone who shares with you or has entitled you.
 
             """
@@ -77,7 +78,7 @@ struct KeyRootCommand: Command {
         _ words: [String], number: Int, ask: (String) throws -> String, show: (String) throws -> Void
     ) throws {
         try show(
-            "\nThis is your new recovery phrase. Write the words on paper now, in this order.\n\n"
+            "\nThis is your new recovery phrase. Write it on paper now, in this order.\n\n"
                 + "\(RecoveryWordsText.grid(words))\n")
         for _ in 0..<3 {
             let typed = try ask("To confirm, type word \(number): ").filter { !$0.isWhitespace }.lowercased()

@@ -66,7 +66,7 @@ extension KeyShowCommand {
         let code = withCode ? QRCode(words.joined(separator: " "))?.terminalText ?? "" : ""
         try show(
             "\n\(RecoveryWordsText.grid(words))\n\(code)"
-                + "Write the words on paper, in this order, then clear the screen.\n")
+                + "Write the phrase on paper, in this order, then clear the screen.\n")
     }
 }
 

@@ -20,10 +20,10 @@ enum FriendsCommand {
 
             rename      change a member's name
             remove      revoke a member's login, or cancel an invitation. Any of your data that could not be
-                        restored without the member is first copied to other peers; if that fails, the member
-                        is not removed. Other members lose access to their copies on that machine, so ask its
+                        restored without the member is first copied to other holders; if that fails, the member
+                        is not removed. Other members lose access to their replicas on that machine, so ask its
                         operator to run `quloud node drain` first
-            lost        declare an offline peer lost, so that your copies on it are replaced now instead of
+            lost        declare an offline holder lost, so that your replicas on it are replaced now instead of
                         after [audit] grace. Works on any node. NAME can also be a label or a node id prefix
             admit       let a friend's new machine read its own backups from this node for seven days, also
                         while the broker is off. `quloud recover --from` prints its NODE-ID. Prints the
@@ -31,7 +31,7 @@ enum FriendsCommand {
 
             Options:
               --force             remove the member immediately, even if it is a co-host or has the only
-                                  copies of your data
+                                  replicas of your data
               --withdraw          end the admission of NODE-ID now
 
             Examples:

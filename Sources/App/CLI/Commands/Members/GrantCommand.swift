@@ -23,11 +23,11 @@ struct GrantCommand: Command {
 
             Sets how much data the running node stores for the member NAME. "usual" resets the member to the
             default quota, [holder] grant. A member that is over its quota keeps what it has stored here and
-            uploads new data to other peers.
+            uploads new data to other holders.
 
             Options:
               --shrink-by TIME    ask the member's node to move the excess elsewhere within TIME. The data is
-                                  deleted here once other peers have it
+                                  deleted here once other holders have it
 
             Examples:
               quloud grant garden 200 GB

@@ -7,7 +7,7 @@ import QuloudSystem
 /// `quloud holdings`: what this node keeps for others.
 enum HoldingsCommand {
     static let definition = CommandDefinition(
-        name: "holdings", summary: "show what this node stores for its peers",
+        name: "holdings", summary: "show what this node stores for other members",
         options: [Option("for", value: "TIME")],
         help: """
             Usage: quloud holdings [options]
@@ -16,9 +16,9 @@ enum HoldingsCommand {
                    quloud holdings export MEMBER FOLDER
 
 
-            Shows how many encrypted chunks the running node stores for its peers, since when and until when,
-            how often they were requested, and how much space is left. Data whose lease has expired is kept
-            until the space is needed. MEMBER is a name, or an id prefix from this list.
+            Shows how many encrypted chunks the running node stores for other members, since when and until
+            when, how often they were requested, and how much space is left. Data whose lease has expired is
+            kept until the space is needed. MEMBER is a name, or an id prefix from this list.
 
             extend      keep a member's data even though its node has stopped renewing the leases, for example
                         for the owner's heirs
@@ -58,13 +58,13 @@ enum HoldingsCommand {
 /// `quloud scrub`: reads every chunk of others back now.
 enum ScrubCommand {
     static let definition = CommandDefinition(
-        name: "scrub", summary: "check the data that this node stores for its peers",
+        name: "scrub", summary: "check the data that this node stores for other members",
         options: [],
         help: """
             Usage: quloud scrub [options]
 
-            Reads and verifies every chunk that the running node stores for its peers. The node also does this
-            in the background, once per [holder] scrub_within. Owners learn of damaged chunks at their next
+            Reads and verifies every chunk that the running node stores for other members. The node also does
+            this in the background, once per [holder] scrub_within. Owners learn of damaged chunks at their next
             audit and replace them. Exits with status 4 if it finds damage.
 
             Examples:

@@ -32,7 +32,7 @@ enum HubCommand {
             remove      on the broker host: take co-hosts out of the cluster; they stay members. Of three
                         hosts, one can go only after a fourth was added. A co-host that was recovered with
                         `invite --replace` drops out by itself; offer and add it again
-            takeover    on a member: start a new broker, because the broker host is gone for good. The copies
+            takeover    on a member: start a new broker, because the broker host is gone for good. The replicas
                         on that host stop counting. ADDRESS is where the others reach this machine
             follow      on each other member: switch to the broker that NAME has started. ADDRESS is needed
                         only if this node has no direct link to NAME

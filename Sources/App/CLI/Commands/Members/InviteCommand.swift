@@ -30,7 +30,7 @@ struct InviteCommand: Command {
               --qr                also show the code as a QR code
               --for DURATION      how long the invitation is valid, 10s to 90d (alias: --valid-for)
               --replace           replace the lost machine NAME. When the new machine joins, it takes over the
-                                  name and quota, and the copies on the old one no longer count
+                                  name and quota, and the replicas on the old one no longer count
 
             Examples:
               quloud invite garden

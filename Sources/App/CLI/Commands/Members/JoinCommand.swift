@@ -40,11 +40,11 @@ struct JoinCommand: Command {
                                   running their broker; for a host that returns after a takeover
 
             Options for a new node:
-              --data-dir DIR      folder for keys, databases and the data stored for peers
-              --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
-                                  (alias: --replicas)
+              --data-dir DIR      folder for keys, databases and the data stored for members
+              --quorum N          number of replicas of your data, each on a different holder, 1 to 8
+                                  (default: 3; alias: --replicas)
               --no-owner          do not back up this machine
-              --no-holder         do not store data for peers
+              --no-holder         do not store data for members
               --pseudonymous      with a LINK: only back up, and refuse all that could tie this node to a name
               --recover           recover a lost machine's keys and catalog from its recovery phrase. With a
                                   code from `quloud invite NAME --replace`, the machine keeps its name

@@ -13,14 +13,14 @@ struct LeaveCommand: Command {
         help: """
             Usage: quloud leave [--force]
 
-            Revokes this node's login at the broker and switches the node to its own embedded broker. If peers
+            Revokes this node's login at the broker and switches the node to its own embedded broker. If members
             still need chunks that are stored here, the command instead asks their nodes to move them and
             reports how many are left; run it again later. It also refuses to leave while this node has
             snapshots that no own store has, or is a co-host of the broker.
 
             Options:
-              --force             leave now, even if peers need data stored here or this node has snapshots.
-                                  Peers keep your backups until the leases expire; until then you can rejoin
+              --force             leave now, even if members need data stored here or this node has snapshots.
+                                  Holders keep your backups until the leases expire; until then you can rejoin
                                   and recover them with your recovery phrase
 
             Examples:

@@ -50,7 +50,7 @@ struct StrangersCommand: Command {
             expel       on the broker host: lock one stranger out for good
             offer       give all strangers together this much space. With 0, they get 14 days to move their
                         data, and it is then deleted
-            store       on a member: whether copies for which there are too few friends go to strangers.
+            store       on a member: whether replicas for which there are too few members go to strangers.
                         Several strangers may be one person
 
             Options:
@@ -154,7 +154,7 @@ struct StrangersCommand: Command {
         case .store(let isOn):
             guard !configuration.isStranger else {
                 throw Failure(
-                    .usage, "this node has joined with a link, so all its peers are strangers",
+                    .usage, "this node has joined with a link, so all other nodes are strangers to it",
                     hint: "to stop, run `quloud leave`")
             }
             if !isOn, settings.store, !isForced, configuration.owner.enabled {
@@ -174,7 +174,8 @@ struct StrangersCommand: Command {
         guard door == .off, count > 0 else { return }
         throw Failure(
             .partly,
-            "\(Wording.count(count, "stranger")) would lose access to their backups, and others to the copies that they hold",
+            "\(Wording.count(count, "stranger")) would lose access to their backups, and others to the "
+                + "replicas that they hold",
             hint: "run `quloud strangers close` to keep only new ones out, or add --force")
     }
 

@@ -84,7 +84,7 @@ extension Session {
 
 extension SuccessionReport {
     fileprivate func summary(host: String) -> String {
-        "\(host) is now the broker host\(address.map { ", at \($0)" } ?? ""); copies on \(formerHost) no longer count"
+        "\(host) is now the broker host\(address.map { ", at \($0)" } ?? ""); replicas on \(formerHost) no longer count"
     }
 
     fileprivate func text(_ lines: [String], _ session: Session) throws -> String {

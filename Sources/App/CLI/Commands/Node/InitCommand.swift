@@ -48,7 +48,7 @@ struct InitCommand: Command {
             left behind.
 
             Options:
-              --data-dir DIR      folder for keys, databases and the data stored for peers
+              --data-dir DIR      folder for keys, databases and the data stored for members
                                   (default: ~/.local/share/quloud, or /var/lib/quloud for root)
               --broker ADDRESS    broker to use: nats://HOST:PORT, tls://HOST:PORT, or "embedded" to run one
                                   on this node (default: "embedded")
@@ -56,10 +56,10 @@ struct InitCommand: Command {
               --listen ADDRESS    address that the embedded broker listens on (default: 127.0.0.1:0)
               --map-ports         ask the router (UPnP) to forward the broker's port and the link port to this
                                   machine, which opens them to the internet
-              --quorum N          number of copies of your data, each on a different peer, 1 to 8 (default: 3)
-                                  (alias: --replicas)
+              --quorum N          number of replicas of your data, each on a different holder, 1 to 8
+                                  (default: 3; alias: --replicas)
               --no-owner          do not back up this machine
-              --no-holder         do not store data for peers
+              --no-holder         do not store data for members
               --force             overwrite an existing configuration file. Existing keys are never replaced
 
             Examples:

@@ -27,16 +27,16 @@ struct NodeCommand: Command {
             Without a configuration, it starts in setup mode: it serves a setup wizard on port 7856 of all
             addresses (or at QULOUD_PAGE_LISTEN), and prints a one-time link to it.
 
-            drain       ask peers to move their data off the running node. They upload it elsewhere, and
-                        release the copies here once the new ones are verified
-            retire      delete the data that the running node stores for peers, once they no longer need it
+            drain       ask members to move their data off the running node. They upload it elsewhere, and
+                        release the replicas here once the new ones are verified
+            retire      delete the data that the running node stores for members, once they no longer need it
 
             Options:
               --require-broker    exit with status 20 if the broker is unreachable at startup, and with 10
                                   if there is no configuration
-              --by DURATION       drain: how long peers have to move their data (default: 14d)
+              --by DURATION       drain: how long members have to move their data (default: 14d)
               --cancel            drain: stop draining and return to normal service
-              --force             retire: delete everything now, including the trash and data that peers
+              --force             retire: delete everything now, including the trash and data that members
                                   still need
 
             Examples:

@@ -15,15 +15,15 @@ struct StatusCommand: Command {
             Usage: quloud status [options]
 
             Lists any problems first, with what to do about them. Then shows your backups, overall and for each
-            peer: snapshots, chunks, copies (valid, suspect, lost or pending), and the last and next audit.
-            Finally shows what this node stores for its peers, and how much space is left.
+            holder: snapshots, chunks, replicas (valid, suspect, lost or pending), and the last and next audit.
+            Finally shows what this node stores for other members, and how much space is left.
 
             Options:
               --watch             keep showing the status and running work until Ctrl-C; if the output is not
                                   a terminal, print a line for each change
               --if-lost NAME      list the files that could not be restored if NAME were lost. Checks the
-                                  newest snapshots. NAME is a peer, an own store, "this-machine",
-                                  "this-site" (this machine, its stores on site, and all peers with the same
+                                  newest snapshots. NAME is a holder, an own store, "this-machine",
+                                  "this-site" (this machine, its stores on site, and all holders with the same
                                   [node] label), or "break-in" (all that an intruder here could erase)
 
             Exits with status 0 if all is well, 3 if something needs attention or --if-lost finds files, and 4

@@ -19,7 +19,7 @@ struct MountCommand: Command {
 
             Mounts all snapshots on an empty folder, read-only and accessible only to you. Each backup set has
             a folder that contains its snapshots, named by time, and "latest". Snapshots without a set are in
-            "other". Content is downloaded from peers when you read it. Files look as they would after a
+            "other". Content is downloaded from holders when you read it. Files look as they would after a
             restore, including links, holes and extended attributes.
 
             A snapshot keeps its name while the folder is mounted. "latest" is a symbolic link that moves

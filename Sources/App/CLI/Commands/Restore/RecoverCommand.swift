@@ -70,7 +70,7 @@ struct RecoverCommand: Command {
         help: """
             Usage: quloud recover [options]
 
-            Rebuilds your keys and catalog from an own store or your peers, and writes your backup sets,
+            Rebuilds your keys and catalog from an own store or your holders, and writes your backup sets,
             notifications and other settings back to the configuration. You can then list and restore
             snapshots as before. The data directory must be empty, or contain an older catalog of the same
             owner, which is moved aside.
@@ -88,13 +88,13 @@ struct RecoverCommand: Command {
                                   s3://backups/nas, or from a disk that a friend handed back. Nothing is
                                   written there. Can be repeated
             \(StoreOptions.sourceHelp)
-              --from ADDRESS      recover directly from a friend's node at HOST or HOST:PORT, without the
-                                  broker. The friend must run `quloud friends admit`. Can be repeated
+              --from ADDRESS      recover directly from a holder at HOST or HOST:PORT, without the
+                                  broker. The holder must run `quloud friends admit`. Can be repeated
               --old-words-file FILE
                                   read the node's original recovery phrase from FILE. Needed with --listen
                                   if `quloud key rotate --root` warned you to keep that phrase
               --data-dir DIR      where to store the keys and the catalog (default: as configured)
-              --quorum N          number of peers that store each chunk (default: as before)
+              --quorum N          number of holders that store each chunk (default: as before)
                                   (alias: --replicas)
               --first PATH        restore PATH before rebuilding the rest of the catalog
               --to DIR            target folder for --first
@@ -214,7 +214,7 @@ extension RecoverCommand {
             !node.configuration.runsSharedBroker
         {
             session.output.note(
-                "if the lost machine had peers, run `quloud join` next, or `quloud recover --listen` if it was the "
+                "if the lost machine had holders, run `quloud join` next, or `quloud recover --listen` if it was the "
                     + "broker host; `quloud stores` shows where new backups go")
         }
         if !isReadOnly, node.configuration.backups.isEmpty, report.settings?.sets.isEmpty != false {

@@ -19,7 +19,7 @@ enum TableCommand: Command {
     ]
 
     static let definition = CommandDefinition(
-        name: "table", summary: "add up rows that friends select without reading them",
+        name: "table", summary: "add up rows that other members select without reading them",
         options: [
             Option("category", value: "COLUMN"), Option("amount", value: "COLUMN"), Option("decimal", value: "MARK"),
             Option("encoding", value: "NAME"), Option("no-header"), Option("last-row", value: "KIND"),

@@ -31,8 +31,8 @@ struct ShareCommand: Command {
             an id from `quloud snapshots`, or "latest" for the newest snapshot that contains every PATH. Only
             files that have been backed up can be shared.
 
-            `quloud share end` revokes a share; `quloud shares` lists the ids. Peers then stop serving the data
-            that was encrypted for it. Unless the share was made with --reseal, a recipient who has already
+            `quloud share end` revokes a share; `quloud shares` lists the ids. Holders then stop serving the
+            data that was encrypted for it. Unless the share was made with --reseal, a recipient who has already
             opened it can still fetch its larger files, until you run `quloud key rotate VAULT --reseal` and
             `quloud prune`.
 
@@ -44,7 +44,7 @@ struct ShareCommand: Command {
                                   person can use
               --paper FILE        write a printable page with the share code and a QR code
               --reseal            store a separate copy of the files for this share. This takes extra space on
-                                  your peers, but none of it can be fetched once the share ends
+                                  your holders, but none of it can be fetched once the share ends
 
             Examples:
               quloud backup ~/Photos ~/contracts

@@ -61,7 +61,7 @@ struct VaultRequestCommand: Command {
             if offers.isEmpty, hasOtherAccess { return }
         }
         guard !offers.isEmpty || session.options.json else {
-            return session.output.note("none of the peers that responded holds a vault key for you")
+            return session.output.note("none of the members that responded holds a vault key for you")
         }
         if session.options.json {
             for offer in offers { session.output.result(offer, text: "") }

@@ -27,7 +27,7 @@ enum VaultCommand {
         help: """
             Usage: quloud vault create NAME
                    quloud vault list
-                   quloud vault trust NAME FRIEND... [--need N] [--name NAME]
+                   quloud vault trust NAME MEMBER... [--need N] [--name NAME]
                    quloud vault trust NAME --nobody
                    quloud vault entitle NAME CARD [--from DAY] [--until DAY] [--delay TIME] [--transferable]
                    quloud vault entitle NAME CARD --jobs-only [--from DAY] [--until DAY] [--delay TIME]
@@ -41,13 +41,13 @@ enum VaultCommand {
                    quloud vault history NAME [--of OWNER] [--clear]
 
             A vault is a part of your data with its own keys. Back up into it with `quloud backup --vault NAME`,
-            or set vault in a [[backup]]. Peers that you choose as trustees hold its key jointly and disclose it
-            to readers that you name, even if your machine is gone. No data has to be uploaded again.
+            or set vault in a [[backup]]. Members that you choose as trustees hold its key jointly and disclose
+            it to readers that you name, even if your machine is gone. No data has to be uploaded again.
 
             For the owner:
             create      create an empty vault; the first backup into a vault also creates it
             list        list the vaults with their trustees and readers
-            trust       make these peers the trustees of an existing vault. A sole trustee can read the vault;
+            trust       make these members the trustees of an existing vault. A sole trustee can read the vault;
                         with several, any N together can, and fewer learn nothing. The current trustees stay
                         unless N of the new ones confirm and none refuses
             entitle     allow a reader to obtain the key from the trustees. CARD is a file with the reader's
@@ -143,7 +143,7 @@ enum VaultCommand {
 
     private static func trust(_ arguments: inout Arguments) throws(UsageError) -> any Command {
         let (name, total) = (try arguments.next("NAME"), 15)
-        let friends = try arguments.words("FRIEND")
+        let friends = try arguments.words("MEMBER")
         guard friends.isEmpty == arguments.flag("nobody") else {
             throw UsageError(
                 "vault trust needs either a list of trustees or --nobody",
@@ -151,7 +151,7 @@ enum VaultCommand {
         }
         let needed = try arguments.number("need", in: 1...total)
         guard friends.count <= total else {
-            throw UsageError("a vault can have at most \(total) trustees", hint: "name fewer peers")
+            throw UsageError("a vault can have at most \(total) trustees", hint: "name fewer members")
         }
         if let needed, needed > friends.count {
             throw UsageError(

@@ -110,8 +110,9 @@ struct AddStoreCommand: Command {
             lines.append(String(forecast.text.dropLast()))
             lines.append(
                 store.lockFor > .zero
-                    ? "the bucket refused to delete a locked object, so an intruder on this machine cannot erase the copy"
-                    : "an intruder on this machine could erase the copy; --lock-for prevents that, with Object Lock")
+                    ? "the bucket refused to delete a locked object, so an intruder on this machine "
+                        + "cannot erase the replica"
+                    : "an intruder on this machine could erase the replica; --lock-for prevents that, with Object Lock")
             lines.append(
                 "write the bucket and its endpoint beside your recovery phrase; `quloud key show` prints the steps")
         }
@@ -144,7 +145,7 @@ struct RemoveStoreCommand: Command {
         if !isForced, let sole = status?.soleBytes, sole > 0 {
             throw Failure(
                 .usage,
-                "store \(name) has the only copy of \(Wording.bytes(sole)) of older snapshots; nothing was changed",
+                "store \(name) has the only replica of \(Wording.bytes(sole)) of older snapshots; nothing was changed",
                 hint: "plug it in together with another store and run `quloud heal`, or add --force")
         }
         try await session.removeStore(name)

@@ -20,8 +20,8 @@ enum StoresCommand {
                    quloud stores remove NAME [--force]
                    quloud stores convert NAME [--node-config FILE] [options]
 
-            An own store is a disk or a bucket that gets a complete, encrypted copy of your backups, in
-            addition to any peers. The recovery phrase and one store are enough for `quloud recover --from`.
+            An own store is a disk or a bucket that gets a complete, encrypted replica of your backups, in
+            addition to any holders. The recovery phrase and one store are enough for `quloud recover --from`.
             A disk may be unplugged, and catches up when it is mounted again.
 
               add         create a store in FOLDER/quloud-store or in the bucket, or take up one of yours
@@ -40,12 +40,12 @@ enum StoresCommand {
                                   how long a disk may be away before status raises an alarm (default: 7d)
               --read-only         only restore from it, as from a disk that a friend handed back
               --now               eject: do not let the disk catch up first
-              --force             remove: go on even if it has the only copy of some data
+              --force             remove: go on even if it has the only replica of some data
 
             Options for a bucket:
             \(StoreOptions.bucketHelp)
-              --counts            count its copy towards the quorum, so that peers get one fewer
-              --no-counts         keep its copy in addition to the quorum (default, except for convert)
+              --counts            count it towards the replication factor: holders get one replica fewer
+              --no-counts         keep its replica in addition to the holders' (default, except for convert)
               --lock-for DURATION
                                   keep every object under Object Lock for at least this long, so that an
                                   intruder on this machine cannot erase it. Nobody can lift these locks

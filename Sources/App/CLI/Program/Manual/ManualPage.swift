@@ -52,7 +52,7 @@ struct ManualPage: Sendable, Equatable {
         roff.item("/etc/quloud/node.toml, ~/.config/quloud/node.toml", "The configuration file; see quloud-config(5).")
         roff.item(
             "/var/lib/quloud, ~/.local/share/quloud",
-            "The data directory: keys, databases, and the chunks stored for peers.")
+            "The data directory: keys, databases, and the chunks stored for members.")
         roff.section("Examples")
         roff.lines(HelpCommand.examples)
         return ManualPage(file: "quloud.1", text: roff.text)

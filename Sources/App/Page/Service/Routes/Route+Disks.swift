@@ -17,12 +17,12 @@ extension Route {
         .post("friends-data/move", .password) { call in
             struct Body: Decodable { let disk: String }
             let (disk, administration) = (try call.body(Body.self).disk, try call.administration)
-            return try call.begin("Move of friends' data") { emit in
+            return try call.begin("Move of other members' data") { emit in
                 let folder = try await administration.moveFriendsData(to: disk) { copied, total in
                     let share = total > 0 ? 100 * min(copied, total) / total : 100
                     emit(.note(NoteReport(isWarning: false, text: "copied \(share) % of \(Wording.bytes(total))")))
                 }
-                return ("your friends' data is now in \(folder)", nil)
+                return ("other members' data is now in \(folder)", nil)
             }
         },
     ]

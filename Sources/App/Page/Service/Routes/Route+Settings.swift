@@ -75,7 +75,7 @@ extension Route {
         guard known < needed else { return }
         throw Failure(
             .usage, "\"\(text.prefix(20))\" needs \(needed) other machines, and you have \(known)",
-            hint: "nothing was changed; choose fewer pieces, or invite more friends first")
+            hint: "nothing was changed; choose fewer pieces, or invite more members first")
     }
 
     /// A new policy can forget snapshots as surely as `forget` does.

@@ -5,25 +5,25 @@ extension AuditReport {
     /// One line of counts, what is behind them, each replica that is lost, and each node that is silent.
     package var text: String {
         guard challenged > 0 || !silent.isEmpty || !slow.isEmpty || !unaskedHolders.isEmpty else {
-            return (storeLines.isEmpty ? ["no copies to audit"] : storeLines).joined(separator: "\n")
+            return (storeLines.isEmpty ? ["no replicas to audit"] : storeLines).joined(separator: "\n")
         }
         // An older daemon does not report it.
         let compared = byChunkProof ?? max(0, challenged - bySums)
         var lines = [
-            "audited \(HumanText.count(challenged, "copy", "copies")): \(HumanText.number(valid)) valid, "
+            "audited \(HumanText.count(challenged, "replica")): \(HumanText.number(valid)) valid, "
                 + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
             "verified \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds))); "
-                + "\(HumanText.count(bySums, "copy", "copies")) checked by aggregate proof, "
+                + "\(HumanText.count(bySums, "replica")) checked by aggregate proof, "
                 + "\(HumanText.number(compared)) compared with local files (\(HumanText.count(fromSource, "chunk")))",
         ]
         if released > 0 {
             lines.append(
-                "released \(HumanText.count(released, "excess copy", "excess copies")) on peers that are back online")
+                "released \(HumanText.count(released, "excess replica")) on holders that are back online")
         }
         if let detection {
             lines.append(
-                "a sample of this size has a \(HumanText.percent(detection)) chance of catching a peer that has lost "
-                    + "1 % of its copies")
+                "a sample of this size has a \(HumanText.percent(detection)) chance of catching a holder that has lost "
+                    + "1 % of its replicas")
         }
         lines += slow.map {
             "\(who($0.node, $0.name, $0.label)) needs days for a full audit and has reached "
@@ -62,7 +62,7 @@ extension AuditReport {
 
     private var findings: String {
         guard !lost.isEmpty else { return "" }
-        var table = Table([("state", .left), ("chunk", .left), ("peer", .left), ("label", .left), ("reason", .left)])
+        var table = Table([("state", .left), ("chunk", .left), ("holder", .left), ("label", .left), ("reason", .left)])
         for replica in lost {
             table.add([
                 "lost", shortID(replica.chunk), nodeText(replica.node, replica.name), replica.label, replica.reason,
@@ -80,38 +80,38 @@ extension AuditReport {
         let wait = wasBrokerUnreachable == true ? "the repair has to wait for the broker; once it is back, " : ""
         if lostCount > 0 {
             return Failure(
-                .loss, "\(HumanText.count(lostCount, "copy is", "copies are")) lost",
+                .loss, "\(HumanText.count(lostCount, "replica is", "replicas are")) lost",
                 hint: "\(wait)run `quloud heal` to replace \(lostCount == 1 ? "it" : "them")")
         }
         if let chunksWithoutReplica, chunksWithoutReplica > 0 {
             return Failure(
-                .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no copy left",
+                .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no replica left",
                 hint: "\(wait)run `quloud heal` to upload them again from this machine")
         }
         if !unaskedHolders.isEmpty {
-            let peers = HumanText.count(unaskedHolders.count, "peer was", "peers were")
+            let peers = HumanText.count(unaskedHolders.count, "holder was", "holders were")
             return Failure(
                 .partly, "\(peers) not checked: \(UnaskedNodeReport.reason)",
                 hint: "run `quloud audit` again once the broker is back")
         }
         if silent.contains(where: { $0.isStoreUnusable == true }) {
             return Failure(
-                .partly, "a peer's store is unusable, so its copies do not count",
+                .partly, "a holder's store is unusable, so its replicas do not count",
                 hint: "run `quloud status` to see what to do")
         }
         if !silent.isEmpty {
             return Failure(
-                .partly, "\(HumanText.count(silent.count, "peer")) did not answer the audit",
-                hint: "bring any offline peers back online, then run `quloud audit` again")
+                .partly, "\(HumanText.count(silent.count, "holder")) did not answer the audit",
+                hint: "bring any offline holders back online, then run `quloud audit` again")
         }
         if undecided > 0 {
             return Failure(
-                .partly, "\(HumanText.count(undecided, "copy was", "copies were")) not proved",
-                hint: "run `quloud status` to see which peers postponed their proofs, then run `quloud audit` again")
+                .partly, "\(HumanText.count(undecided, "replica was", "replicas were")) not proved",
+                hint: "run `quloud status` to see which holders postponed their proofs, then run `quloud audit` again")
         }
         guard !slow.isEmpty else { return storeShortfall }
         return Failure(
-            .partly, "\(HumanText.count(slow.count, "peer")) did not finish the audit",
+            .partly, "\(HumanText.count(slow.count, "holder")) did not finish the audit",
             hint: "leave the node running to finish it; `quloud status` shows the progress")
     }
 }
@@ -120,7 +120,7 @@ extension UnaskedNodeReport {
     static let reason = "the broker is unreachable and there is no direct link"
 
     fileprivate var text: String {
-        let copies = HumanText.count(replicas, "copy", "copies")
+        let copies = HumanText.count(replicas, "replica")
         return "\(who(node, name, label)) was not checked: \(Self.reason); \(copies) not audited"
     }
 }
@@ -134,11 +134,12 @@ extension SilentNodeReport {
             ? "\(who) does not answer audits\(clock)" : "\(who) is offline"
         if isStoreUnusable == true { what = "\(who) reports that its store is unusable" }
         guard givenUp == 0 else {
-            return "\(what); declared lost, with \(HumanText.count(givenUp, "copy", "copies"))"
+            return "\(what); declared lost, with \(HumanText.count(givenUp, "replica"))"
         }
         let silent = silentSeconds < 1 ? "" : " (\(HumanText.duration(Duration(reported: silentSeconds))) so far)"
-        return "\(what); its copies will be replaced after \(HumanText.duration(Duration(reported: grace)))\(silent); "
-            + "\(HumanText.count(replicas, "copy", "copies")) not audited"
+        return "\(what); its replicas will be replaced after "
+            + "\(HumanText.duration(Duration(reported: grace)))\(silent); "
+            + "\(HumanText.count(replicas, "replica")) not audited"
     }
 }
 

@@ -5,9 +5,9 @@ extension CardReport {
     package func text(_ time: TimeText) -> String {
         guard !holders.isEmpty else {
             return "the audit token covers the \(HumanText.count(chunks, "chunk")) backed up so far. It cannot read or "
-                + "delete data, but it allows forging proofs: never give it to a peer that stores your data"
+                + "delete data, but it allows forging proofs: never give it to a holder that stores your data"
         }
-        var table = Table([("peer", .left), ("verified", .right), ("lost", .right), ("no answer", .right)])
+        var table = Table([("holder", .left), ("verified", .right), ("lost", .right), ("no answer", .right)])
         var unasked = ""
         for holder in holders {
             let name = holder.name.isEmpty ? String(holder.node.prefix(12)) : SafeText.line(holder.name)
@@ -20,6 +20,7 @@ extension CardReport {
         let losses = holders.reduce(0) { $0 + $1.lost.count }
         return "\(HumanText.count(chunks, "chunk")), from an audit token written \(time.relative(issuedAt))\n"
             + table.text + unasked
-            + (losses == 0 ? "" : "ask the owner to run `quloud audit` and `quloud heal` to replace the lost copies\n")
+            + (losses == 0
+                ? "" : "ask the owner to run `quloud audit` and `quloud heal` to replace the lost replicas\n")
     }
 }

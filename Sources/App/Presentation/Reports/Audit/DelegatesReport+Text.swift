@@ -103,10 +103,10 @@ extension HeldTokenReport {
         if state == .active {
             parts += [HumanText.count(chunks, "chunk"), "owner seen \(time.words(min(ownerSeenAt, time.now)))"]
             if isOwnerAway, unchecked > 0 {
-                parts.append("\(HumanText.count(unchecked, "copy", "copies")) not checked")
+                parts.append("\(HumanText.count(unchecked, "replica")) not checked")
             }
         }
-        if restored > 0 { parts.append("\(HumanText.count(restored, "copy", "copies")) restored") }
+        if restored > 0 { parts.append("\(HumanText.count(restored, "replica")) restored") }
         return parts.joined(separator: ", ")
     }
 }

@@ -5,7 +5,7 @@ extension DrillReport {
     fileprivate var name: String { self.set.isEmpty ? "snapshot \(shortID(snapshot))" : SafeText.line(self.set) }
 
     package var text: String {
-        guard files + failed.count > 0 else { return "\(name): no files to test-restore" }
+        guard files + failed.count > 0 else { return "\(name): no files for a drill" }
         let first = firstFileSeconds.map { ", the first after \(HumanText.duration(Duration(reported: $0)))" } ?? ""
         return "\(name): test-restored \(HumanText.count(files, "file")) (\(HumanText.bytes(Int(bytes))))\(first); "
             + "\(HumanText.number(compared)) compared with local files"
@@ -17,8 +17,8 @@ extension [DrillReport] {
         let failed = flatMap(\.failed)
         guard !failed.isEmpty else { return flatMap { $0.shrunk ?? [] }.shortfall ?? differences ?? idleness }
         return Failure(
-            .loss, failed.prefix(20).map { "test restore failed: \(SafeText.line($0.text))" },
-            hint: "see the warnings for the cause; bring all peers online, then run `quloud audit` and `quloud heal`")
+            .loss, failed.prefix(20).map { "the drill failed: \(SafeText.line($0.text))" },
+            hint: "see the warnings for the cause; bring all holders online, then run `quloud audit` and `quloud heal`")
     }
 
     private var differences: Failure? {

@@ -6,7 +6,7 @@ extension HealReport {
         guard let stores else { return peerText }
         let own = "wrote \(HumanText.count(storeCopies ?? 0, "chunk")) to own stores: \(stores.outcome)"
         let isQuiet = chunks + replicasPlaced + moved + unmoved == 0 && offlineHolders?.isEmpty != false
-        let lost = isQuiet ? lostPaths.map { "no copy found: \(SafeText.line($0))" } : [peerText]
+        let lost = isQuiet ? lostPaths.map { "no replica found: \(SafeText.line($0))" } : [peerText]
         return (lost + [own]).joined(separator: "\n")
     }
 
@@ -14,31 +14,31 @@ extension HealReport {
         let moves =
             moved + unmoved == 0
             ? nil
-            : "moved \(HumanText.number(moved)) of \(HumanText.count(moved + unmoved, "copy", "copies")) "
-                + "off peers that are leaving"
+            : "moved \(HumanText.number(moved)) of \(HumanText.count(moved + unmoved, "replica")) "
+                + "off holders that are leaving"
                 + (unmoved > 0 ? "; the rest will follow once their replacements are verified" : "")
         let away = offlineHolders.flatMap {
             $0.isEmpty
                 ? nil
-                : "\(HumanText.offline($0, unusable: unusableHolders)); copies there will be replaced after [audit] grace"
+                : "\(HumanText.offline($0, unusable: unusableHolders)); replicas there are replaced after [audit] grace"
         }
         guard chunks > 0 else {
             let copied =
                 replicasPlaced > 0 && moves == nil
-                ? "uploaded \(HumanText.count(replicasPlaced, "copy", "copies"))" : nil
+                ? "uploaded \(HumanText.count(replicasPlaced, "replica"))" : nil
             let lines = [moves, copied, away].compactMap(\.self)
             return lines.isEmpty
-                ? "nothing to repair: every chunk has the required number of copies" : lines.joined(separator: "\n")
+                ? "nothing to repair: every chunk has the required number of replicas" : lines.joined(separator: "\n")
         }
         var lines = [
             "repaired \(HumanText.number(healed)) of \(HumanText.count(chunks, "chunk")): "
-                + "uploaded \(HumanText.count(replicasPlaced, "copy", "copies")) in "
+                + "uploaded \(HumanText.count(replicasPlaced, "replica")) in "
                 + HumanText.duration(Duration(reported: seconds))
-                + (fetchedBytes > 0 ? "; downloaded \(HumanText.bytes(Int(fetchedBytes))) from peers" : "")
+                + (fetchedBytes > 0 ? "; downloaded \(HumanText.bytes(Int(fetchedBytes))) from holders" : "")
         ]
         lines += [moves, away].compactMap(\.self)
-        lines += unrecoverable.map { "no copy found: chunk \(shortID($0))" }
-        lines += lostPaths.map { "no copy found: \(SafeText.line($0))" }
+        lines += unrecoverable.map { "no replica found: chunk \(shortID($0))" }
+        lines += lostPaths.map { "no replica found: \(SafeText.line($0))" }
         if isAccepted, !unrecoverable.isEmpty {
             lines.append("losses accepted: these snapshots stay incomplete, and `quloud status` no longer reports them")
         }
@@ -50,7 +50,7 @@ extension HealReport {
         let names = unrestorable.map(SafeText.line).joined(separator: ", ")
         guard let offlineHolders, let first = offlineHolders.first else {
             return Failure(
-                .partly, "\(names) cannot be recovered right now: some copies could not be verified",
+                .partly, "\(names) cannot be recovered right now: some replicas could not be verified",
                 hint: "run `quloud audit` to check them again")
         }
         return Failure(
@@ -66,18 +66,19 @@ extension HealReport {
         var messages: [String] = []
         if isLoss {
             let paths = lostPaths.isEmpty ? "" : " (\(HumanText.count(lostPaths.count, "path")) affected)"
-            messages.append("cannot repair \(HumanText.count(unrecoverable.count, "chunk")): no copy was found\(paths)")
+            messages.append(
+                "cannot repair \(HumanText.count(unrecoverable.count, "chunk")): no replica was found\(paths)")
         }
         if stillBelow > 0 {
             let chunks = HumanText.count(stillBelow, "chunk still has", "chunks still have")
-            messages.append("\(chunks) too few copies: no other peer could store more")
+            messages.append("\(chunks) too few replicas: no other holder could store more")
         }
         return Failure(
             .partly, messages,
             hint: isLoss
-                ? "bring all peers online and try again; if you still have the files, run `quloud backup` to store "
+                ? "bring all holders online and try again; if you still have the files, run `quloud backup` to store "
                     + "them again, which also repairs their snapshots; if they are gone for good, run "
                     + "`quloud heal --accept-losses`"
-                : "add a peer with free space, or bring one back online, and the running node will upload the rest")
+                : "add a holder with free space, or bring one back online, and the running node will upload the rest")
     }
 }

@@ -6,7 +6,7 @@ extension Recoverability {
     func table(_ time: TimeText, isUnchecked: Bool = false) -> String {
         var table = Table([
             ("backup", .left), ("last complete", .left), ("restorable", .left), ("from the phrase", .left),
-            ("without this site", .left), ("peers to spare", .right),
+            ("without this site", .left), ("holders to spare", .right),
         ])
         func answer(_ value: Bool?) -> String {
             value.map { $0 ? (isUnchecked ? "not checked yet" : "yes") : "NO" } ?? "no label"
@@ -116,8 +116,8 @@ extension AcceptReport {
 
 extension DeclareLostReport {
     package var text: String {
-        "declared \(SafeText.line(name)) lost, with \(HumanText.count(copies, "copy", "copies")) of your chunks. "
+        "declared \(SafeText.line(name)) lost, with \(HumanText.count(copies, "replica")) of your chunks. "
             + "The running node will replace them, or run `quloud heal` to do it now. "
-            + "If the peer returns, its copies count again"
+            + "If the holder returns, its replicas count again"
     }
 }

@@ -22,7 +22,7 @@ extension BackupReport {
                 + "\(HumanText.number(knownChunks)) already stored")
         if isAlone != true {
             facts.add("stored", holders)
-            facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
+            facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "holder"))")
         }
         if let stores { facts.add("stores", stores.outcome) }
         if forgotten > 0 {
@@ -57,7 +57,7 @@ extension BackupReport {
         guard isInPieces else { return "\(copiesOfQuorum) of the new data" }
         let lacking = quorum - fewestReplicas
         guard lacking > 0 else { return "all pieces of the new data" }
-        return "the new data, on up to \(HumanText.count(lacking, "peer")) fewer than required"
+        return "the new data, on up to \(HumanText.count(lacking, "holder")) fewer than required"
     }
 
     /// "2 of 3 copies"
@@ -106,17 +106,18 @@ extension BackupReport {
     /// Why the snapshot has less redundancy than wanted, and what to do about it.
     private var unprotected: (message: String, hint: String) {
         let offline = offlineHolders ?? []
-        let repair = "run `quloud heal` or leave the node running to upload the rest; `quloud status` lists the peers"
+        let repair = "run `quloud heal` or leave the node running to upload the rest; `quloud status` lists the holders"
         if isAlone == true {
             return ("no store has all of the snapshot", "run `quloud stores` to see what to do")
         }
         if let peerProblem {
             return (
-                "the snapshot is only in own stores: \(peerProblem)", "the running node uploads it once peers are back"
+                "the snapshot is only in own stores: \(peerProblem)",
+                "the running node uploads it once holders are back"
             )
         }
         if let broken = unusableHolders?.first {
-            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered right now" : "has too few usable copies"
+            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered right now" : "has too few usable replicas"
             let cause = HumanText.offline(offline, unusable: unusableHolders)
             return ("the snapshot \(effect): \(cause)", offlineHint(broken, of: 1, unusable: unusableHolders))
         }
@@ -125,11 +126,11 @@ extension BackupReport {
             guard fewestReplicas >= quorum else { return tooFewPeers }
             let chunks = HumanText.count(chunksBelowQuorum, "chunk")
             let verb = chunksBelowQuorum == 1 ? "has" : "have"
-            let lack = isInPieces ? "too few pieces or copies" : "fewer than \(copiesWanted)"
+            let lack = isInPieces ? "too few pieces or replicas" : "fewer than \(copiesWanted)"
             return ("\(chunks) from earlier backups \(verb) \(lack)", repair)
         }
         if let first = offline.first {
-            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered right now" : "has too few copies online"
+            let effect = spareHolders ?? 0 < 0 ? "cannot be recovered right now" : "has too few replicas online"
             return (
                 "the snapshot \(effect): \(HumanText.offline(offline))",
                 offlineHint(first, of: offline.count)
@@ -144,35 +145,35 @@ extension BackupReport {
         }
         let headsWanted = headQuorum ?? quorum
         guard headCopies < headsWanted else {
-            return ("the snapshot is not stored on \(HumanText.count(quorum, "peer")) yet", repair)
+            return ("the snapshot is not stored on \(HumanText.count(quorum, "holder")) yet", repair)
         }
         return (
             "the catalog head, which a recovery needs to find this snapshot, is on \(headCopies) of "
-                + HumanText.count(headsWanted, "peer"),
-            "bring more peers online and leave the node running; `quloud status` lists the peers"
+                + HumanText.count(headsWanted, "holder"),
+            "bring more holders online and leave the node running; `quloud status` lists the holders"
         )
     }
 
-    private var copiesWanted: String { HumanText.count(quorum, "copy", "copies") }
+    private var copiesWanted: String { HumanText.count(quorum, "replica") }
 
     /// The usual result of a first backup in a network with fewer peers than the replication factor.
     private var tooFewPeers: (message: String, hint: String) {
         let offline = offlineHolders ?? []
         let stored = isInPieces ? "not all pieces stored" : "\(copiesOfQuorum) stored"
         let cause =
-            offline.isEmpty ? "no other peer could store more" : HumanText.offline(offline)
+            offline.isEmpty ? "no other holder could store more" : HumanText.offline(offline)
         let message = "\(stored); \(cause) (\(HumanText.count(chunksBelowQuorum, "chunk")) affected)"
         let state = (spareHolders ?? -1) >= 0 ? "the snapshot can be restored; " : ""
         let upload = "and the running node will upload the rest"
         guard offline.isEmpty else {
-            return (message, "\(state)bring \(offline.count == 1 ? "that peer" : "them") back online, \(upload)")
+            return (message, "\(state)bring \(offline.count == 1 ? "that holder" : "them") back online, \(upload)")
         }
-        let enough = HumanText.count(fewestReplicas, "copy is", "copies are")
+        let enough = HumanText.count(fewestReplicas, "replica is", "replicas are")
         let alternative =
             isInPieces
-            ? "or run `quloud plan` to find a `pieces` setting that fits your peers"
+            ? "or run `quloud plan` to find a `pieces` setting that fits your holders"
             : "or, if \(enough) enough, run `quloud config set quorum \(fewestReplicas)`"
-        return (message, "\(state)add a peer with free space, \(upload); \(alternative)")
+        return (message, "\(state)add a holder with free space, \(upload); \(alternative)")
     }
 }
 

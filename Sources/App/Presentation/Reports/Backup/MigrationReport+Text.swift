@@ -56,7 +56,7 @@ extension MigrationReport {
         }
         guard snapshots.contains(where: { $0.isProtected == false }) else { return nil }
         return Failure(
-            .partly, "some imported snapshots have fewer than the required number of copies",
-            hint: "keep the repository until `quloud status` reports no missing copies")
+            .partly, "some imported snapshots have fewer than the required number of replicas",
+            hint: "keep the repository until `quloud status` reports no missing replicas")
     }
 }

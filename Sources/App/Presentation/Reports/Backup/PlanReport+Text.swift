@@ -4,11 +4,11 @@ import QuloudServices
 extension PlanReport {
     package var text: String {
         guard !ways.isEmpty else {
-            return "nothing to compare: that takes at least 2 peers, and this node knows of \(nodes); "
+            return "nothing to compare: that takes at least 2 holders, and this node knows of \(nodes); "
                 + "run `quloud plan --nodes 5` to see the options with 5\n"
         }
         var table = Table([
-            ("option", .left), ("space", .right), ("peers that may fail", .right), ("risk of loss per month", .right),
+            ("option", .left), ("space", .right), ("holders that may fail", .right), ("risk of loss per month", .right),
             ("risk of unavailability", .right),
         ])
         for way in ways {
@@ -18,23 +18,23 @@ extension PlanReport {
             ])
         }
         let there = presence.map { "; they were online for \(Int($0 * 100)) % of the last 30 days" } ?? ""
-        return "\(HumanText.count(nodes, "peer")), each with a \(Self.factor(lostPercent)) % chance of being lost "
+        return "\(HumanText.count(nodes, "holder")), each with a \(Self.factor(lostPercent)) % chance of being lost "
             + "within a month\(there):\n\n\(table.text)\n\(misfit)\(advice)\n"
     }
 
     private var misfit: String {
         guard let counts = current.flatMap({ PieceCounts($0) }), counts.total > nodes else { return "" }
-        return "The current setting, \"\(counts)\", needs \(counts.total) peers.\n"
+        return "The current setting, \"\(counts)\", needs \(counts.total) holders.\n"
     }
 
     private var advice: String {
-        guard let best = ways.first(where: \.isBest) else { return "More peers would make your backups safer." }
+        guard let best = ways.first(where: \.isBest) else { return "More holders would make your backups safer." }
         guard !isCurrent(best) else {
-            return "Keep the current setting: cheaper options are less safe, or leave no spare peer for a repair."
+            return "Keep the current setting: cheaper options are less safe, or leave no spare holder for a repair."
         }
         let copies = "quorum = \(best.copies ?? quorum)" + (current == nil ? "" : " and pieces = \"none\"")
         let setting = best.pieces.map { "pieces = \"\($0)\"" } ?? copies
-        return "The cheapest option that is as safe as full copies is [owner] \(setting). It applies to later backups."
+        return "The cheapest option as safe as full replicas is [owner] \(setting). It applies to later backups."
     }
 
     private func isCurrent(_ way: Way) -> Bool { current.map { way.pieces == $0 } ?? (way.copies == quorum) }
@@ -53,5 +53,5 @@ extension PlanReport {
 }
 
 extension PlanReport.Way {
-    fileprivate var name: String { pieces.map { "\($0) pieces" } ?? "\(copies ?? 0) copies" }
+    fileprivate var name: String { pieces.map { "\($0) pieces" } ?? "\(copies ?? 0) replicas" }
 }

@@ -66,7 +66,7 @@ extension [DatabaseRestoreReport] {
 
 extension DatabaseDrillReport {
     package func text(_ time: TimeText) -> String {
-        if let problem { return "test restore of \(path) failed: \(SafeText.line(problem))" }
+        if let problem { return "drill of \(path) failed: \(SafeText.line(problem))" }
         let took = HumanText.duration(Duration(reported: seconds))
         return
             "test-restored and verified \(path) as of \(time.date(takenAt)): \(HumanText.bytes(Int(bytes))) in \(took)"
@@ -84,5 +84,5 @@ private func databaseShortfall(_ failed: Int, _ one: String, _ many: String) -> 
     guard failed > 0 else { return nil }
     return Failure(
         .partly, HumanText.count(failed, one, many),
-        hint: "see above for the cause; bring all peers online, then run `quloud audit` and `quloud heal`")
+        hint: "see above for the cause; bring all holders online, then run `quloud audit` and `quloud heal`")
 }

@@ -80,7 +80,7 @@ extension LogVerifyReport {
             ? [HumanText.count(damaged - damages.count, "more mismatch", "more mismatches")] : []
         return Failure(
             .loss, damages + more,
-            hint: "batches on peers that match the custody log are still valid, and queries return nothing else")
+            hint: "batches on holders that match the custody log are still valid, and queries return nothing else")
     }
 }
 

@@ -39,7 +39,7 @@ extension CustodyEntryReport {
         case .grantChanged:
             bytes.map { "the quota of \(about) was set to \(HumanText.bytes(Int(clamping: $0)))" }
                 ?? "the quota of \(about) was reset to the default"
-        case .auditCardGiven: "an audit token was written; it lets another node audit this node's copies"
+        case .auditCardGiven: "an audit token was written; it lets another node audit this node's replicas"
         case .pointerMoved: "pointer \(about) moved" + (version.map { " to version \($0)" } ?? "")
         case .logBatch: "events \(firstEvent ?? 0) to \(lastEvent ?? 0) of log \(about) were stored"
         case .strayFound:
@@ -87,7 +87,7 @@ extension CustodyReport {
         guard !damage.isEmpty else { return nil }
         return Failure(
             .loss, damage.prefix(20).map { "the custody log is damaged: \(SafeText.line($0))" },
-            hint: "stop the daemon and run `quloud recover` to restore the log from your peers")
+            hint: "stop the daemon and run `quloud recover` to restore the log from your holders")
     }
 }
 

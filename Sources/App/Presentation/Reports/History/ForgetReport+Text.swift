@@ -16,8 +16,8 @@ extension ForgetReport {
         return Failure(
             .partly,
             "a recovery could still find the forgotten snapshots: the new catalog head is on \(headCopies) of "
-                + HumanText.count(quorum, "peer"),
-            hint: "bring offline peers back online; the running node sends them the catalog head every hour")
+                + HumanText.count(quorum, "holder"),
+            hint: "bring offline holders back online; the running node sends them the catalog head every hour")
     }
 }
 
@@ -33,7 +33,8 @@ extension UndeleteReport {
     package var loss: Failure? {
         guard missingChunks > 0 else { return nil }
         return Failure(
-            .loss, "the snapshot is incomplete: peers have already deleted \(HumanText.count(missingChunks, "chunk"))",
+            .loss,
+            "the snapshot is incomplete: holders have already deleted \(HumanText.count(missingChunks, "chunk"))",
             hint: "run `quloud heal` to upload the data again from unchanged local files; "
                 + "a restore lists the affected files")
     }

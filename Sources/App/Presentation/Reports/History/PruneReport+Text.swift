@@ -13,7 +13,7 @@ extension PruneReport {
         }
         if !isDry, released > 0 {
             lines.append(
-                "\(isAlone == true ? "stores" : "peers") released \(HumanText.count(released, "copy", "copies"))")
+                "\(isAlone == true ? "stores" : "holders") released \(HumanText.count(released, "replica"))")
         }
         if pendingCopies > 0 || chunks > 0 && isDry { lines.append(pending) }
         return lines.joined(separator: "\n") + "\n\n" + table
@@ -28,16 +28,16 @@ extension PruneReport {
         }
         let span = HumanText.duration(Duration(reported: guardSeconds))
         return guardSeconds > 0
-            ? "peers keep pruned data until its deletion lock of \(span) ends ([owner] guard), and then for some days "
+            ? "holders keep pruned data until its deletion lock of \(span) ends ([owner] guard), then for some days "
                 + "in their trash; until then no space is freed, and `quloud undelete` still works\nto free the space "
-                + "now, ask the peer to run `quloud holdings unlock NAME`, then run `quloud prune --unfinished`"
-            : "offline peers will release their copies when they are back online"
+                + "now, ask the holder to run `quloud holdings unlock NAME`, then run `quloud prune --unfinished`"
+            : "offline holders will release their replicas when they are back online"
     }
 
     private var table: String {
         var table = Table([
-            (isAlone == true ? "store" : "peer", .left), ("label", .left), (isDry ? "would prune" : "pruned", .right),
-            ("copies", .right),
+            (isAlone == true ? "store" : "holder", .left), ("label", .left), (isDry ? "would prune" : "pruned", .right),
+            ("replicas", .right),
             ("not yet released", .right),
         ])
         for holder in holders {

@@ -31,13 +31,13 @@ extension StatisticsReport {
         var facts = Facts()
         facts.add("total size", HumanText.bytes(all))
         facts.add("deduplicated", "\(HumanText.bytes(once)) (\(HumanText.percent(once, of: all)))")
-        facts.add("stored, per copy", "\(HumanText.bytes(sealed)) (\(HumanText.percent(sealed, of: all)))")
+        facts.add("stored, per replica", "\(HumanText.bytes(sealed)) (\(HumanText.percent(sealed, of: all)))")
         return facts
     }
 
     private var holderTable: String {
         guard !holders.isEmpty else { return "" }
-        var table = Table([("peer", .left), ("label", .left), ("stores", .right)])
+        var table = Table([("holder", .left), ("label", .left), ("stores", .right)])
         for holder in holders {
             table.add([nodeText(holder.node, holder.name), holder.label, HumanText.bytes(Int(holder.sealedBytes))])
         }

@@ -39,7 +39,7 @@ extension RotateReport {
     package var loss: Failure? {
         guard missingChunks > 0 else { return nil }
         return Failure(
-            .loss, "\(HumanText.count(missingChunks, "chunk")) could not be re-encrypted: no peer returned a copy",
-            hint: "bring offline peers back online and run the command again; `quloud heal` lists the affected files")
+            .loss, "\(HumanText.count(missingChunks, "chunk")) could not be re-encrypted: no holder returned a replica",
+            hint: "bring offline holders back online and run the command again; `quloud heal` lists the affected files")
     }
 }

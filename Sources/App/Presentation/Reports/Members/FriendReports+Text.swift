@@ -91,7 +91,7 @@ extension FriendReport {
         guard let grantBytes else { return "\(SafeText.line(name)) has no quota and uses \(used)" }
         let rest =
             returnBy.map {
-                "Its node is asked to move the excess by \(time.date($0)); each chunk stays until other peers have it"
+                "Its node is asked to move the excess by \(time.date($0)); each chunk stays until other holders have it"
             }
             ?? "The excess stays here"
         let more =
@@ -105,7 +105,7 @@ extension FriendReport {
         guard !node.isEmpty else { return "cancelled the invitation for \(friend)" }
         guard let copiesGivenUp, copiesGivenUp > 0 else { return "removed \(friend); it can no longer log in" }
         return "removed \(friend); it can no longer log in. "
-            + "It stored \(HumanText.count(copiesGivenUp, "copy", "copies")) of your chunks: "
+            + "It stored \(HumanText.count(copiesGivenUp, "replica")) of your chunks: "
             + "the running node will replace them, or run `quloud heal` to do it now"
     }
 }

@@ -3,7 +3,7 @@ import QuloudServices
 extension HoldingsReport {
     package func text(_ time: TimeText) -> String {
         var facts = Facts()
-        facts.add("stored", "\(stored.text), from \(HumanText.count(runs, "backup")) by peers")
+        facts.add("stored", "\(stored.text), from \(HumanText.count(runs, "backup")) by other members")
         facts.add("received", "oldest \(time.relative(oldestAt)), newest \(time.relative(newestAt))")
         if let firstLeaseEndsAt, let lastLeaseEndsAt {
             facts.add(

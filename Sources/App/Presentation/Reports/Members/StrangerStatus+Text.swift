@@ -34,10 +34,10 @@ extension StrangerStatus {
             if let use = offer.use { facts.add("they use", use) }
         }
         if let copies {
-            if !isStranger { facts.add("with friends", HumanText.count(copies.withFriends, "copy", "copies")) }
+            if !isStranger { facts.add("with members", HumanText.count(copies.withFriends, "replica")) }
             let holders =
                 HumanText.count(copies.holders, "holder") + (copies.holders > 1 ? ", who may all be one person" : "")
-            facts.add("with strangers", "\(HumanText.count(copies.withStrangers, "copy", "copies")) on \(holders)")
+            facts.add("with strangers", "\(HumanText.count(copies.withStrangers, "replica")) on \(holders)")
         }
         return facts
     }
@@ -48,7 +48,8 @@ extension StrangerStatus {
                 .note, .strangersOnly, of: name,
                 "\(SafeText.line(name)) could not be recovered without strangers, who may all be one person",
                 hint:
-                    "keep a copy of your own with `quloud stores add NAME FOLDER`; `quloud status --if-lost strangers` lists the files"
+                    "keep a replica of your own with `quloud stores add NAME FOLDER`; "
+                    + "`quloud status --if-lost strangers` lists the files"
             )
         }
         // A store that cannot start is reported as a component.
@@ -77,6 +78,7 @@ extension StrangerStatus.Offer {
         let text = "\(HumanText.bytes(Int(storedBytes))); \(HumanText.bytes(Int(freeBytes))) free"
         guard freeBytes < (capacityBytes - storedBytes) / 2, storedBytes < capacityBytes / 10 * 9 else { return text }
         return text
-            + ". The rest of the disk is full, or set aside for friends; `quloud config set holder.capacity SIZE` sets aside less"
+            + ". The rest of the disk is full, or set aside for members; "
+            + "`quloud config set holder.capacity SIZE` sets aside less"
     }
 }

@@ -3,7 +3,7 @@ import QuloudServices
 
 extension LinksStatus {
     var table: String {
-        var table = Table([("peer", .left), ("path", .left), ("details", .left)])
+        var table = Table([("member", .left), ("path", .left), ("details", .left)])
         for peer in peers { table.add([peer.title, peer.pathText, peer.details]) }
         return table.text
     }

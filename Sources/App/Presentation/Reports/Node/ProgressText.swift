@@ -36,21 +36,21 @@ package struct ProgressText: Sendable {
         case .restore: return bytes + [share(report.items, report.totalItems, "file")]
         case .audit:
             let parts = [
-                share(report.items, report.totalItems, "copy", "copies") + " audited",
+                share(report.items, report.totalItems, "replica") + " audited",
                 "\(HumanText.bytes(Int(report.bytes))) verified",
             ]
             return parts + timeLeft
         case .heal:
             return [
                 share(report.items, report.totalItems, "chunk"),
-                "\(HumanText.count(report.replicasConfirmed, "copy", "copies")) uploaded",
+                "\(HumanText.count(report.replicasConfirmed, "replica")) uploaded",
             ]
         }
     }
 
     private var replicas: [String] {
         guard report.replicasWanted > 0 || report.replicasConfirmed > 0 else { return [] }
-        return [share(report.replicasConfirmed, report.replicasWanted, "copy", "copies") + " confirmed"]
+        return [share(report.replicasConfirmed, report.replicasWanted, "replica") + " confirmed"]
     }
 
     private var bytes: [String] {

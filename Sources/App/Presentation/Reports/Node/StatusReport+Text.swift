@@ -35,7 +35,7 @@ extension StatusReport {
     package var verdict: String {
         if !isCalm, let worst = findings.first { return SafeText.line(worst.text) }
         if let owner { return owner.calm }
-        return holder.map { "all is well: this node stores \(HumanText.count($0.chunks, "chunk")) for peers" }
+        return holder.map { "all is well: this node stores \(HumanText.count($0.chunks, "chunk")) for members" }
             ?? "all is well"
     }
 }
@@ -54,7 +54,7 @@ extension OwnerStatus {
         }
         facts.add("chunks", "\(HumanText.number(chunks)) (\(HumanText.bytes(Int(sealedBytes))) encrypted)")
         if snapshots > 0, isAlone != true {
-            facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "peer"))")
+            facts.add("recovery", "catalog head on \(HumanText.count(headCopies, "holder"))")
         }
         if let end = recoverability?.keptUntil {
             facts.add("kept until", "\(time.date(end)), even if this node never renews its leases")
@@ -62,11 +62,11 @@ extension OwnerStatus {
         if witnessing.witnesses > 0 {
             let entries = HumanText.count(witnessing.entries, "entry", "entries")
             facts.add(
-                "witnesses", "\(HumanText.count(witnessing.witnesses, "peer")) cosigned the custody log (\(entries))")
+                "witnesses", "\(HumanText.count(witnessing.witnesses, "member")) cosigned the custody log (\(entries))")
         }
         if isAlone != true {
             facts.add(
-                "copies",
+                "replicas",
                 "\(HumanText.number(valid)) valid, \(HumanText.number(unproved)) unproved, "
                     + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost, "
                     + "\(HumanText.number(pending)) pending")
@@ -115,7 +115,7 @@ extension OwnerStatus {
 
     package func holderTable(_ time: TimeText) -> String {
         var table = Table([
-            ("peer", .left), ("label", .left), ("last seen", .left), ("valid", .right),
+            ("holder", .left), ("label", .left), ("last seen", .left), ("valid", .right),
             ("unproved", .right), ("suspect", .right), ("lost", .right), ("size", .right), ("oldest proof", .left),
         ])
         for holder in holders {
@@ -140,10 +140,10 @@ extension OwnerStatus.Proving {
 
 extension OwnerStatus.Coverage {
     fileprivate var text: String {
-        let all = "every copy is audited within \(HumanText.duration(Duration(reported: withinSeconds)))"
+        let all = "every replica is audited within \(HumanText.duration(Duration(reported: withinSeconds)))"
         guard sampledPerDay > 0 else { return all }
         return "\(all), plus \(HumanText.number(sampledPerDay)) at random each day "
-            + "(a \(HumanText.percent(detection)) chance of catching a peer that has lost 1 %)"
+            + "(a \(HumanText.percent(detection)) chance of catching a holder that has lost 1 %)"
     }
 }
 
@@ -168,10 +168,10 @@ extension HolderStatus {
         if let problem { facts.add("store", problem) }
         if let indexChecked {
             facts.add(
-                "index", "being checked after an unclean shutdown (\(Int(indexChecked * 100)) %); peers are served")
+                "index", "being checked after an unclean shutdown (\(Int(indexChecked * 100)) %); holders are served")
         }
         let trash = trashedChunks > 0 ? ", \(HumanText.number(trashedChunks)) more in the trash" : ""
-        facts.add("for peers", "\(HumanText.count(chunks, "chunk")), \(HumanText.bytes(Int(storedBytes)))\(trash)")
+        facts.add("for members", "\(HumanText.count(chunks, "chunk")), \(HumanText.bytes(Int(storedBytes)))\(trash)")
         facts.add(
             "free space",
             "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes)))")

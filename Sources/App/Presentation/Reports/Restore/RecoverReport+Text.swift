@@ -5,17 +5,17 @@ extension RecoverReport {
     package func text(_ time: TimeText) -> String {
         (first.map { $0.text(time) + "\n" } ?? "")
             + "recovered catalog head \(headSequence): \(HumanText.count(snapshots, "snapshot")), "
-            + "\(HumanText.count(chunks, "chunk")), \(HumanText.count(replicas, "copy", "copies")) in "
+            + "\(HumanText.count(chunks, "chunk")), \(HumanText.count(replicas, "replica")) in "
             + HumanText.duration(Duration(reported: seconds))
             + (newestSnapshotAt.map {
                 "\nthe newest snapshot is from \(time.date($0)); if you made a later one, start the holders that are "
                     + "off and run `quloud recover` before you back up"
             } ?? "")
             + (offline.map {
-                "\nnot heard from: \(SafeText.line(Wording.enumeration($0))); any copies there will count once they are online"
+                "\nnot heard from: \(SafeText.line(Wording.enumeration($0))); replicas there count once they are online"
             } ?? "")
             + (keptUntil.map {
-                "\npeers will keep the data until at least \(time.date($0)); the running node renews the leases"
+                "\nholders will keep the data until at least \(time.date($0)); the running node renews the leases"
             } ?? "")
             + (settings.map { "\n" + $0.text(holdEnds: "you restore with `--to /` or back up by hand") } ?? "")
     }
@@ -46,9 +46,9 @@ extension RecoverReport {
         if unlearntSnapshots > 0 {
             return Failure(
                 .partly,
-                "no peer returned the manifest of \(HumanText.count(unlearntSnapshots, "snapshot")): those files "
+                "no holder returned the manifest of \(HumanText.count(unlearntSnapshots, "snapshot")): those files "
                     + "cannot be restored, audited or repaired yet",
-                hint: "bring all peers online, then start the daemon or run `quloud heal` to fetch the manifests")
+                hint: "bring all holders online, then start the daemon or run `quloud heal` to fetch the manifests")
         }
         if let firstProblem {
             return Failure(
@@ -58,7 +58,8 @@ extension RecoverReport {
         if let unanswered {
             return Failure(
                 .partly,
-                "\(SafeText.line(Wording.subject(unanswered))) connected, but did not answer, so copies or newer snapshots may be missing",
+                "\(SafeText.line(Wording.subject(unanswered))) connected, but did not answer, "
+                    + "so replicas or newer snapshots may be missing",
                 hint: "check the disks there, then run `quloud recover` again")
         }
         if let damagedStores {
@@ -66,19 +67,19 @@ extension RecoverReport {
                 .partly,
                 "the newest catalog head in store \(SafeText.line(damagedStores.joined(separator: ", "))) is damaged, "
                     + "so the latest snapshots may be missing",
-                hint: "if you have another store or peers, recover from those before you back up again")
+                hint: "if you have another store or holders, recover from those before you back up again")
         }
         guard missingChunks > 0 else { return nil }
         if settings?.stores?.isEmpty == false {
             return Failure(
                 .partly,
-                "\(HumanText.count(missingChunks, "chunk")) could not be found in the stores and peers at hand",
-                hint: "plug in your other disks or start your peers, then run `quloud heal`; "
+                "\(HumanText.count(missingChunks, "chunk")) could not be found in the stores or on the holders at hand",
+                hint: "plug in your other disks or start your holders, then run `quloud heal`; "
                     + "`quloud status` shows what can be restored")
         }
         return Failure(
-            .partly, "\(HumanText.count(missingChunks, "chunk is", "chunks are")) not on any peer that answered",
-            hint: "when more peers are online, run `quloud audit` and `quloud heal`; "
+            .partly, "\(HumanText.count(missingChunks, "chunk is", "chunks are")) not on any holder that answered",
+            hint: "when more holders are online, run `quloud audit` and `quloud heal`; "
                 + "`quloud status` shows what can be restored")
     }
 }

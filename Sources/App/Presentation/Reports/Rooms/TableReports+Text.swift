@@ -14,7 +14,7 @@ extension TableReport {
     package var shortfall: Failure? {
         guard isProtected == false else { return nil }
         return Failure(
-            .partly, "table \(table) has fewer copies than required, so any earlier version was kept",
+            .partly, "table \(table) has fewer replicas than required, so any earlier version was kept",
             hint: "bring more holders online and run `quloud repair`; the next `put` or `drop` deletes earlier versions"
         )
     }

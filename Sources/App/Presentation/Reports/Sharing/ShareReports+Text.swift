@@ -43,7 +43,7 @@ extension [ShareReport] {
 extension EndedShareReport {
     package var text: String {
         let told =
-            "ended share \(shortID(id)): peers no longer serve the data that was encrypted for it. Offline peers will "
+            "ended share \(shortID(id)): holders no longer serve the data encrypted for it. Offline holders will "
             + "be notified when they are back"
         let left =
             isResealed

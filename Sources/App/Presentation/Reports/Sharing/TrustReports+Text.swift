@@ -16,7 +16,7 @@ extension TrustReport {
         let all = HumanText.count(trustees.count, "trustee")
         var lines = ["vault \(SafeText.line(vault)): \(needed) of \(all) needed to open it"]
         lines += trustees.map { "  \($0.line)" }
-        if needed == 1 { lines.append("any one trustee can read the vault alone: choose only peers who may see it") }
+        if needed == 1 { lines.append("any one trustee can read the vault alone: choose only members who may see it") }
         let noReaders = "no readers are entitled to the key yet; run `quloud vault entitle` to add one"
         lines += readers.isEmpty ? [noReaders] : readers.map { $0.line(time) }
         if let cardWords {
@@ -67,7 +67,7 @@ extension TrustReport {
         guard !refusing.isEmpty else { return nil }
         return Failure(
             .partly, refusing.map { "\($0.title) refused to be a trustee: \($0.refusal ?? "")" },
-            hint: "run `quloud vault trust` again with a different peer")
+            hint: "run `quloud vault trust` again with a different member")
     }
 }
 
@@ -174,8 +174,8 @@ extension OpenedVaultReport {
         guard let keptUntil else { return "" }
         let promise =
             keptUntil > time.now
-            ? "peers will keep this data until at least \(time.date(keptUntil))"
-            : "the leases on this data ended on \(time.date(keptUntil)), so peers may delete it"
+            ? "holders will keep this data until at least \(time.date(keptUntil))"
+            : "the leases on this data ended on \(time.date(keptUntil)), so holders may delete it"
         return "\n\(promise); to keep it longer, ask them to run `quloud holdings extend`"
     }
 }

@@ -52,7 +52,7 @@ extension StoreStatus {
     }
 
     func summary(_ time: TimeText) -> String {
-        let behind = currentAt.map { "last up to date \(time.words($0))" } ?? "no complete copy yet"
+        let behind = currentAt.map { "last up to date \(time.words($0))" } ?? "no complete replica yet"
         let age = isUnseen ? "not seen by this machine yet" : isCurrent ? currentState : behind
         let content = isReadOnly ? "only read" : age
         switch state {
@@ -86,7 +86,7 @@ extension StoreStatus {
     package func ejection(_ time: TimeText) -> String {
         let name = SafeText.line(name)
         guard state != .unplugged else { return "\(name) is not plugged in" }
-        let age = currentAt.map { "was last up to date \(time.words($0))" } ?? "has no complete copy yet"
+        let age = currentAt.map { "was last up to date \(time.words($0))" } ?? "has no complete replica yet"
         let content =
             isReadOnly ? "is closed" : !isCurrent ? age : lackingChunks > 0 ? "has " + currentState : "is up to date"
         return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"

@@ -61,7 +61,7 @@ package struct ClockIsOff: Error, Sendable, Equatable, CustomStringConvertible {
     }
 
     package var description: String {
-        let others = isBrokers ? "the broker's (no peer answered)" : "its peers' clocks"
+        let others = isBrokers ? "the broker's (no other node answered)" : "the other nodes' clocks"
         return
             "this machine's clock is \(lead.components.seconds.magnitude) s \(lead > .zero ? "ahead of" : "behind") \(others)"
     }

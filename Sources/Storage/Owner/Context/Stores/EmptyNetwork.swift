@@ -3,7 +3,7 @@ import QuloudCore
 /// The network of a node that has only own stores: nobody is there.
 package struct EmptyNetwork: OwnerFabric {
     private let time: any TimeSource
-    private static let nobody = FabricError(.nobody, "this node has no peers")
+    private static let nobody = FabricError(.nobody, "this node is not in a network")
 
     package init(time: any TimeSource) { self.time = time }
 

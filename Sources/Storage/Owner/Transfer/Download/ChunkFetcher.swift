@@ -288,7 +288,7 @@ package struct ChunkFetcher: Sendable {
         switch error {
         case RetrievalError.wrongBytes: "sent corrupt data"
         case RetrievalError.notHeld: "does not have it"
-        case RetrievalError.damaged: "reports that its copy is damaged"
+        case RetrievalError.damaged: "reports that its replica is damaged"
         case RetrievalError.busy: "could not read it"
         case let error as FabricError: error.description
         default: "failed"

@@ -251,7 +251,7 @@ extension NoHolders: PeerError {
         if draining.isEmpty, outOfSync.isEmpty {
             let who = away.isEmpty ? "" : " (offline: \(away.sorted().joined(separator: ", ")))"
             return Failure(
-                .partly, "no peer is online to accept data\(who); nothing was stored",
+                .partly, "no holder is online to accept data\(who); nothing was stored",
                 hint: "start another node in this network, or check `quloud status` there, then try again"
                     + (away.isEmpty ? "; to back up to a disk, run `quloud stores add NAME FOLDER`" : ""))
         }
@@ -265,9 +265,9 @@ extension NoHolders: PeerError {
             hints.append("correct the wrong clock with `timedatectl set-ntp true`")
         }
         if !away.isEmpty { reasons.append("\(Wording.subject(away)) offline") }
-        hints.append("start or invite another peer")
+        hints.append("start or invite another member")
         return Failure(
-            .partly, "no peer can accept data (\(reasons.joined(separator: "; "))); nothing was stored",
+            .partly, "no holder can accept data (\(reasons.joined(separator: "; "))); nothing was stored",
             hint: "\(hints.joined(separator: ", or ")), then try again")
     }
 }

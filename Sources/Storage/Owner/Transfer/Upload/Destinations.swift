@@ -140,9 +140,9 @@ final class Destinations: Sendable {
     /// Nil for an error that ends the whole run.
     private static func problem(_ error: any Error) -> String? {
         switch error {
-        case is NoHolders: "no peer is online to accept data"
-        case is TooFewHolders: "too few peers are online for erasure coding"
-        case is HoldersFull: "the peers are full"
+        case is NoHolders: "no holder is online to accept data"
+        case is TooFewHolders: "too few holders are online for erasure coding"
+        case is HoldersFull: "the holders are full"
         case let error as FabricError: error.description
         default: nil
         }

@@ -59,7 +59,7 @@ package struct InviteRequest: Operation {
             let online = try? await Discovery(context).holders(expecting: [member], isForThem: true), !online.isEmpty
         else { return }
         let text =
-            "this member is online; when its replacement joins, it will be locked out and the copies on it will "
+            "this member is online; when its replacement joins, it will be locked out and the replicas on it will "
             + "be lost; `quloud status --if-lost \(Wording.argument(friend))` lists the files that depend on them"
         emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
     }

@@ -49,7 +49,7 @@ package struct LeaveRequest: Operation {
         if holder.departure.end == nil { try holder.departure.set(holder.time.now.advanced(by: Self.notice)) }
         throw Failure(
             .partly,
-            "cannot leave yet: peers still need \(Wording.count(needed, "chunk")) stored on this node, and are "
+            "cannot leave yet: members still need \(Wording.count(needed, "chunk")) stored on this node, and are "
                 + "being asked to move their data",
             hint: "keep the daemon running and try again when `quloud holdings` shows no stored chunks, or add "
                 + "--force to leave now")

@@ -34,8 +34,8 @@ package struct RemoveFriendRequest: Operation {
                 throw Failure(
                     .partly,
                     "cannot remove \(friend): \(Wording.count(stranded, "chunk")) of your data could not be "
-                        + "restored without it, and no other holder accepted a copy",
-                    hint: "invite another peer first, or add --force to remove \(friend) anyway; "
+                        + "restored without it, and no other holder accepted a replica",
+                    hint: "invite another member first, or add --force to remove \(friend) anyway; "
                         + "`quloud status --if-lost \(Wording.argument(friend))` lists the affected files")
             }
         }

@@ -18,9 +18,9 @@ package struct RetireRequest: Operation {
         let needed = summary.chunks[.stored, default: 0]
         guard needed == 0 || isForced else {
             throw Failure(
-                .partly, "cannot retire: peers still need \(Wording.count(needed, "chunk")) stored on this node",
+                .partly, "cannot retire: members still need \(Wording.count(needed, "chunk")) stored on this node",
                 hint: holder.departure.end == nil
-                    ? "run `quloud node drain` first, so that the peers move their data"
+                    ? "run `quloud node drain` first, so that the owners move their data"
                     : "keep the daemon running until `quloud holdings` shows no stored chunks, or add --force "
                         + "to delete them now")
         }
@@ -28,7 +28,7 @@ package struct RetireRequest: Operation {
             let days = Int((end.since(holder.time.now).inSeconds / 86_400).rounded(.up))
             throw Failure(
                 .partly,
-                "cannot retire yet: peers can still reclaim chunks from the trash for "
+                "cannot retire yet: members can still reclaim chunks from the trash for "
                     + "\(Wording.count(days, "more day"))",
                 hint: "wait until the node empties the trash, or add --force to delete it now")
         }

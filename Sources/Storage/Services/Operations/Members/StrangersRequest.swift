@@ -90,9 +90,11 @@ extension OwnerService {
             }
             throw Failure(
                 .partly,
-                "some of your data could not be restored without \(StrangerStatus.name(of: stranger)), and no other holder accepted a copy",
+                "some of your data could not be restored without \(StrangerStatus.name(of: stranger)), "
+                    + "and no other holder accepted a replica",
                 hint:
-                    "add a friend or an own store first, or add --force; `quloud status --if-lost strangers` lists the files"
+                    "add a member or an own store first, or add --force; "
+                    + "`quloud status --if-lost strangers` lists the files"
             )
         }
     }
