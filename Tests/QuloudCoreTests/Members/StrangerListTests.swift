@@ -87,12 +87,13 @@ import Testing
     }
 
     @Test func noByteOfAJoinCanBeChanged() throws {
-        let bytes = try StrangerRequest.joining(as: Fixture.node(), seat: SHA256.hash([1]), .none)
-        _ = try StrangerRequest(verifying: bytes)
+        let bytes = try StrangerRequest.joining([1], as: Fixture.node(), seat: SHA256.hash([1]), .none)
+        _ = try StrangerRequest(verifying: bytes, in: [1])
+        #expect(throws: MessageError.badSignature) { try StrangerRequest(verifying: bytes, in: [2]) }
         for index in bytes.indices {
             var changed = bytes
             changed[index] ^= 1
-            #expect(throws: MessageError.self) { try StrangerRequest(verifying: changed) }
+            #expect(throws: MessageError.self) { try StrangerRequest(verifying: changed, in: [1]) }
         }
     }
 

@@ -8,11 +8,11 @@ extension ForeignParser {
     private static let strangerRequest = ForeignParser("stranger-request") {
         let keys = try ForeignKeys.all().node
         return [
-            try StrangerRequest.joining(as: keys, seat: ForeignKeys.requestHash, .none),
+            try StrangerRequest.joining([1], as: keys, seat: ForeignKeys.requestHash, .none),
             try StrangerRequest.enrolling(keys, of: keys.id), StrangerRequest.checking(seat: ForeignKeys.requestHash),
         ]
     } parse: { bytes in
-        _ = try StrangerRequest(verifying: bytes)
+        _ = try StrangerRequest(verifying: bytes, in: [1])
         return .taken
     }
 

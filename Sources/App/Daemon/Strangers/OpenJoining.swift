@@ -49,7 +49,7 @@ struct OpenJoining: NetworkEntry {
                 let visit = try await BrokerDoor.visit(broker, as: BrokerConfig.Strangers.visitor(link.password))
                 let line = PatientDoorLine(line: visit, time: SystemTime())
                 return try StrangerAnswer(
-                    encoded: try await line.ask(StrangerRequest.joining(as: keys, seat: seat, work)))
+                    encoded: try await line.ask(StrangerRequest.joining(link.authority, as: keys, seat: seat, work)))
             } catch let error as FabricError where error.kind == .denied {
                 throw Failure(
                     .failed,

@@ -25,7 +25,7 @@ struct StrangerDoorComponent: Component {
 
     func run(with configuration: Configuration, _ startup: Startup) async throws {
         guard configuration.hostsStrangers, let provider = network.provider.value, let server = provider.broker,
-            let secret = provider.hub?.secret
+            let secret = provider.hub?.secret, let authority = try provider.hub?.link(at: "", number: 0)?.authority
         else { return }
         guard await server.config.strangers != nil else { throw StrangersRequest.clusterConflict }
         adopt(configuration.strangers)
@@ -35,7 +35,7 @@ struct StrangerDoorComponent: Component {
             let numbers = environment.isRecovery ? Array(Configuration.Strangers.linkNumbers) : [linkNumber.value]
             return numbers.map { OpenLink.password(secret: secret, number: $0) }
         }
-        let desk = try StrangerDesk(of: accounts, policy: policy(configuration), context)
+        let desk = try StrangerDesk(of: accounts, network: authority, policy: policy(configuration), context)
         try await desk.reload()
         try await accounts.prepareStreams(log: log)
         await startup.offer(desk, in: network.strangers.desk) {

@@ -7,6 +7,7 @@ import QuloudSystem
 package actor StrangerDesk {
     package private(set) var list: StrangerList
     package nonisolated let policy: Latest<DoorPolicy>
+    private let network: [UInt8]
     private let broker: any OpenBroker
     private let context: MembershipContext
     /// The current one last. Work that began just before a change still counts.
@@ -17,10 +18,13 @@ package actor StrangerDesk {
     /// A reload checks every member's login again, so joins share one.
     private static let reloadPause: Duration = .seconds(1)
 
-    package init(of broker: any OpenBroker, policy: DoorPolicy, _ context: MembershipContext) throws(Failure) {
+    package init(of broker: any OpenBroker, network: [UInt8], policy: DoorPolicy, _ context: MembershipContext)
+        throws(Failure)
+    {
         list = try context.state.strangers.read() ?? StrangerList()
         self.policy = Latest(policy)
         self.broker = broker
+        self.network = network
         self.context = context
     }
 
@@ -53,7 +57,7 @@ package actor StrangerDesk {
             return StrangerAnswer.admitted(holders: []).encoded
         }
         do {
-            return try answer(try StrangerRequest(verifying: bytes), from: sender).encoded
+            return try answer(try StrangerRequest(verifying: bytes, in: network), from: sender).encoded
         } catch let refusal as StrangerRefusal {
             return StrangerAnswer.refused(refusal).encoded
         }

@@ -21,12 +21,15 @@ package enum StrangerRequest: Sendable, Equatable {
 
     private static let domain = Array("quloud/v1/stranger".utf8)
 
-    package static func joining(as keys: NodeKeys, seat: Bytes32, _ work: ProofOfWork) throws(CryptoError) -> [UInt8] {
+    /// - Parameter network: the link's authority. It is signed, so that a host cannot spend a visitor's work elsewhere.
+    package static func joining(_ network: [UInt8], as keys: NodeKeys, seat: Bytes32, _ work: ProofOfWork)
+        throws(CryptoError) -> [UInt8]
+    {
         var writer = WireWriter(.strangerJoin)
         writer.put(seat)
         writer.put(work.challenge)
         writer.put(work.nonce)
-        return try signed(writer, by: keys)
+        return try signed(writer, for: network, by: keys)
     }
 
     package static func enrolling(_ alias: NodeKeys, of node: NodeID) throws(CryptoError) -> [UInt8] {
@@ -41,7 +44,7 @@ package enum StrangerRequest: Sendable, Equatable {
 
     package static func isAlias(_ bytes: [UInt8]) -> Bool { bytes.starts(with: WireWriter(.strangerAlias).bytes) }
 
-    package init(verifying bytes: [UInt8]) throws(MessageError) {
+    package init(verifying bytes: [UInt8], in network: [UInt8]) throws(MessageError) {
         do {
             if var reader = try? WireReader(bytes, expecting: .strangerCheck) {
                 let seat = try reader.bytes32()
@@ -54,26 +57,30 @@ package enum StrangerRequest: Sendable, Equatable {
                 var reader = try WireReader(bytes, expecting: .strangerJoin)
                 let seat = try reader.bytes32()
                 let work = ProofOfWork(challenge: try reader.bytes32(), nonce: try reader.integer())
-                self = .join(try Self.pass(&reader, ending: bytes), seat: seat, work)
+                self = .join(try Self.pass(&reader, ending: bytes, for: network), seat: seat, work)
             }
         } catch { throw MessageError(error) }
     }
 
     /// Both keys sign, so nobody can claim another's id or login.
-    private static func signed(_ fields: WireWriter, by keys: NodeKeys) throws(CryptoError) -> [UInt8] {
+    private static func signed(_ fields: WireWriter, for network: [UInt8] = [], by keys: NodeKeys) throws(CryptoError)
+        -> [UInt8]
+    {
         let login = try Ed25519.KeyPair(seed: keys.login)
         var writer = fields
         writer.put(keys.id)
         writer.put(login.publicKey)
-        let message = domain + writer.bytes
+        let message = domain + writer.bytes + network
         writer.put(raw: keys.identity.sign(message))
         writer.put(raw: login.sign(message))
         return writer.bytes
     }
 
-    private static func pass(_ reader: inout WireReader, ending bytes: [UInt8]) throws -> StrangerPass {
+    private static func pass(_ reader: inout WireReader, ending bytes: [UInt8], for network: [UInt8] = []) throws
+        -> StrangerPass
+    {
         let pass = StrangerPass(node: try reader.id(), login: try reader.bytes32())
-        let message = domain + bytes.dropLast(2 * Ed25519.signatureCount)
+        let message = domain + bytes.dropLast(2 * Ed25519.signatureCount) + network
         for key in [pass.node.value, pass.login] {
             let signature = try reader.raw(Ed25519.signatureCount)
             guard Ed25519.verify(signature: signature, message: message, publicKey: key) else {
