@@ -15,7 +15,6 @@ enum HoldingsCommand {
                    quloud holdings unlock MEMBER
                    quloud holdings export MEMBER FOLDER
 
-
             Shows how many encrypted chunks the running node stores for other members, since when and until
             when, how often they were requested, and how much space is left. Data whose lease has expired is
             kept until the space is needed. MEMBER is a name, or an id prefix from this list.
@@ -25,8 +24,8 @@ enum HoldingsCommand {
             unlock      empty the member's trash and lift its deletion lock on this node for a day, so that
                         the member can free space immediately with `quloud prune --unfinished`. The lock
                         protects against ransomware, so first confirm by phone that the owner wants this
-              export      write a member's data to a disk, which is faster than your uplink after a fire. The
-                          disk gets nobody else's data, and not this node's key. Run it again to resume
+            export      write a member's data to a disk, which is faster than your uplink after a fire. The
+                        disk gets nobody else's data, and not this node's key. Run it again to resume
 
             Options:
               --for TIME          extend: how long from now to keep the data, at most 400d (default: 365d)
@@ -63,9 +62,9 @@ enum ScrubCommand {
         help: """
             Usage: quloud scrub [options]
 
-            Reads and verifies every chunk that the running node stores for other members. The node also does
-            this in the background, once per [holder] scrub_within. Owners learn of damaged chunks at their next
-            audit and replace them. Exits with status 4 if it finds damage.
+            Reads and verifies every chunk that the running node stores for members and strangers. The node
+            also does this in the background, once per [holder] scrub_within. Owners learn of damaged chunks at
+            their next audit and replace them. Exits with status 4 if it finds damage.
 
             Examples:
               quloud scrub

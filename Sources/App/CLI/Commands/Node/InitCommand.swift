@@ -43,9 +43,8 @@ struct InitCommand: Command {
             Usage: quloud init [options]
 
             Creates a new node's keys (mode 0600), data directory and a short configuration file, and shows
-            its 24-word recovery phrase. Write the phrase down: if you lose this machine, you need it and the
-            broker's address to recover your backups. If any step fails, nothing is created and no keys are
-            left behind.
+            its 24-word recovery phrase. Write the phrase down: if you lose this machine, you cannot recover
+            your backups without it. If any step fails, nothing is created and no keys are left behind.
 
             Options:
               --data-dir DIR      folder for keys, databases and the data stored for members
