@@ -46,6 +46,13 @@ struct DocumentTests {
         return papers
     }
 
+    private static func papers(writtenBy script: String) async throws -> Papers {
+        try await withTemporaryFolder { folder in
+            _ = try await CapturedRun.run("/usr/bin/python3", [Checkout.path("Tests/Documents/\(script)"), folder])
+            return try papers(FileManager.default.contentsOfDirectory(atPath: folder), in: folder)
+        }
+    }
+
     private static func read(_ papers: Papers, into index: any TextIndex) async throws {
         _ = try await Indexer(index).fetch(papers, for: [.pdf, .general])
         try await Indexer(index).convert(with: DocumentText())
@@ -72,16 +79,22 @@ struct DocumentTests {
         }
     }
 
+    @Test func aQuirkHidesNoText() async throws {
+        let papers = try await Self.papers(writtenBy: "odd_documents.py")
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            try await Self.read(papers, into: index)
+            let found = try await index.search("needle", limit: 20)
+            #expect(found.count == 9 && Set(found.map(\.path)) == Set(papers.contents.keys))
+            #expect(found.allSatisfy { $0.text.ranges(of: "needle").count == 1 && !$0.text.contains("\u{FFFD}") })
+        }
+    }
+
     @Test func aBadDocumentIsNamedAndCostsNoOther() async throws {
         let reasons = [
             "/bomb.docx": "unpacks to more", "/entities.docx": "XML entities", "/cut.odt": "damaged",
             "/locked.xlsx": "password", "/long.html": "MiB of text", "/endless.eml": "nested",
         ]
-        let papers = try await withTemporaryFolder { folder in
-            _ = try await CapturedRun.run(
-                "/usr/bin/python3", [Checkout.path("Tests/Documents/bad_documents.py"), folder])
-            return try Self.papers(FileManager.default.contentsOfDirectory(atPath: folder), in: folder)
-        }
+        let papers = try await Self.papers(writtenBy: "bad_documents.py")
         try await SQLiteTextIndex.open(at: nil).closing { index in
             try await Self.read(papers, into: index)
             let skipped = try await index.skipped()

@@ -134,7 +134,8 @@ class Collector:
 
 def html(data: bytes, declared: str | None = None) -> Iterator[str]:
     if not declared and (found := re.search(rb"""(?i)<[?a-z][^<>]*(?:charset|encoding)=["']?([\w-]+)""", data[:4096])):
-        declared = found[1].decode()
+        # A declaration that can be read as ASCII is not in UTF-16.
+        declared = "utf-8" if found[1].lower().startswith(b"utf-16") else found[1].decode()
     collector = Collector(
         lines="address article aside blockquote br caption dd div dt figcaption footer h1 h2 h3 h4 h5 h6 header hr li "
         "main nav p pre section summary title tr",
@@ -194,21 +195,56 @@ def open_document(data: bytes) -> Iterator[str]:
         yield xml(archive, name, Collector(lines="p h line-break table-row", spaces="s tab annotation", hidden=hidden))
 
 
-def cell_text(value: object) -> str:
+def cell_text(value: object, style: str) -> str:
+    if isinstance(value, str):
+        return re.sub(r"_x00[01][0-9A-F]_", " ", value)
+    # Postcodes keep their leading zeros.
+    if isinstance(value, int) and re.fullmatch("0+", style):
+        return str(value).zfill(len(style))
     if isinstance(value, float):
         return f"{value:.15g}"
     return str(value).removesuffix(" 00:00:00") if isinstance(value, datetime.datetime) else str(value)
 
 
+def number_format(cell: Any) -> str:
+    try:
+        return str(cell.number_format)
+    except IndexError:  # Some programs name a style that they do not define.
+        return ""
+
+
+# openpyxl finds no sheets in Strict Open XML, and refuses an empty fill.
+WORKBOOK_REPAIRS = {
+    b"purl.oclc.org/ooxml/spreadsheetml": b"schemas.openxmlformats.org/spreadsheetml/2006",
+    b"purl.oclc.org/ooxml/officeDocument": b"schemas.openxmlformats.org/officeDocument/2006",
+    b"<fill/>": b"<fill><patternFill/></fill>",
+    b"<fill />": b"<fill><patternFill/></fill>",
+}
+
+
+def repaired_workbook(data: bytes) -> io.BytesIO:
+    archive = unpacked(data)
+    heads = [archive.read(name) for name in ("xl/workbook.xml", "xl/styles.xml") if name in archive.namelist()]
+    if not any(fault in head for fault in WORKBOOK_REPAIRS for head in heads):
+        return io.BytesIO(data)
+    repaired = io.BytesIO()
+    with zipfile.ZipFile(repaired, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as target:
+        for name in archive.namelist():
+            content = archive.read(name)
+            for fault, repair in WORKBOOK_REPAIRS.items():
+                content = content.replace(fault, repair)
+            target.writestr(name, content)
+    return repaired
+
+
 def workbook(data: bytes) -> Iterator[str]:
-    unpacked(data)
-    book = importlib.import_module("openpyxl").load_workbook(io.BytesIO(data), read_only=True, data_only=True)
+    book = importlib.import_module("openpyxl").load_workbook(repaired_workbook(data), read_only=True, data_only=True)
     for sheet in book.worksheets:
         yield sheet.title
         # Some programs declare a wrong range.
         sheet.reset_dimensions()
-        for row in sheet.values:
-            yield " ".join(cell_text(value) for value in row if value is not None)
+        for row in sheet.rows:
+            yield " ".join(cell_text(cell.value, number_format(cell)) for cell in row if cell.value is not None)
 
 
 def epub(data: bytes) -> Iterator[str]:
@@ -225,7 +261,7 @@ def epub(data: bytes) -> Iterator[str]:
         name = posixpath.normpath(posixpath.join(posixpath.dirname(path), places[chapter.get("idref")]))
         if name in locked:
             raise Unreadable("it has copy protection")
-        yield from html(archive.read(name))
+        yield from html(archive.read(name)) if name in archive.namelist() else [f"[not searched: {name} is missing]"]
 
 
 def pdf(data: bytes) -> Iterator[str]:
@@ -246,12 +282,29 @@ def header_text(value: str | email.header.Header) -> str:
         return str(value)
 
 
+def attachment_name(message: Message) -> str:
+    """The library replaces unencoded bytes in a name, so they are decoded first."""
+    headers = Message()
+    for key in "Content-Disposition", "Content-Type":
+        if value := message.get(key):
+            headers[key] = value if isinstance(value, str) else header_text(value)
+    return header_text(headers.get_filename(""))
+
+
+def alternatives(texts: list[str]) -> Iterator[str]:
+    """The longest, and the lines of the others that add a word: any of them may have an attachment, or be a stub."""
+    known: set[str] = set()
+    for text in sorted(texts, key=len, reverse=True):
+        yield from (line for line in text.splitlines() if not known.issuperset(re.findall(r"\w+", line)))
+        known.update(re.findall(r"\w+", text))
+
+
 def message_text(message: Message, depth: int) -> Iterator[str]:
     if depth > NESTING_MAX:
         raise Unreadable(f"it is nested more than {NESTING_MAX} deep")
     for name in "From", "To", "Cc", "Date", "Subject":
         yield from (f"{name}: {header_text(value)}" for value in message.get_all(name, []))
-    name = header_text(message.get_filename(""))
+    name = attachment_name(message)
     if name:
         yield f"Attachment: {name}"
     # One bad attachment must not hide a whole mailbox.
@@ -268,12 +321,13 @@ def body_text(message: Message, ending: str, depth: int) -> Iterator[str]:
     content: Any = message.get_payload() if message.is_multipart() else message.get_payload(decode=True)
     if message.is_multipart():
         texts = [joined(message_text(part, depth + 1)) for part in content]
-        # Either alternative may only point to the other.
-        yield from [max(texts, key=len, default="")] if kind == "multipart/alternative" else texts
+        yield from alternatives(texts) if kind == "multipart/alternative" else texts
     elif kind == "text/html":
         yield from html(content, message.get_content_charset())
     elif ending in READERS:
         yield from READERS[ending](content)
+    elif kind == "application/pdf":
+        yield from pdf(content)
     elif ending == "eml":
         yield from message_text(email.message_from_bytes(content), depth + 1)
     elif kind.startswith(("text/", "multipart/")) or ending in ("txt", "csv", "md"):
@@ -282,12 +336,17 @@ def body_text(message: Message, ending: str, depth: int) -> Iterator[str]:
         raise Unreadable(kind)
 
 
+# Some programs do not escape "From " in a body, so a mail's headers must follow.
+SEPARATOR = re.compile(
+    rb"(?m)^From .*\n(?=[!-9;-~]+:)(?=(?:[^\r\n].*\n){0,200}?(?i:from|date|received|message-id|subject):)")
+
+
 def mail(data: bytes) -> Iterator[str]:
     """One message, or an mbox."""
     if data.startswith(tuple(MARKS)):
         data = decoded(data).encode()
     data = data.lstrip() if b"\n" in data else data.lstrip().replace(b"\r", b"\n")
-    messages = re.split(rb"(?m)^From .*\n(?=[!-9;-~]+:)", data) if data.startswith(b"From ") else [data]
+    messages = SEPARATOR.split(data) if data.startswith(b"From ") else [data]
     for message in messages:
         yield from message_text(email.message_from_bytes(message), 0)
 
