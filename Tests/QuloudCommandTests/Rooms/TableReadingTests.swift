@@ -32,7 +32,7 @@ import Testing
     }
 
     @Test(arguments: [
-        "1e3", "1.2E+10", "12%", "5k", "2027-01-15", "1.2.3", "12,34,56", "--1", "(-1)", "#N/A", "-", "٣",
+        "1e3", "1.2E+10", "12%", "5k", "2027-01-15", "1.2.3", "12,34,56", "--1", "(-1)", "#N/A", "٣",
     ])
     func otherTextIsNoAmount(cell: String) throws {
         let failure = try #require(throws: Failure.self) { try table([["a", "1"], ["a", cell]]) }
@@ -86,9 +86,16 @@ import Testing
     }
 
     @Test func emptyCellsAreTakenAndReported() throws {
-        let table = try table([["wages", ""], ["", "4"], ["corner \n shop", "7"], ["End of statement"]])
+        let table = try table([["wages", "-"], ["", "4"], ["corner \n shop", "7"], ["End of statement"]])
         #expect(table.shape.categories == ["(empty)", "corner shop"] && table.amounts == [4, 7])
         #expect(table.doubts.map { $0.split(separator: ":").last } == [" rows 2, 5", " row 3"])
+    }
+
+    @Test(arguments: [(["-12.50", "9", ""], true), (["-12", "50", ""], false), (["1.234", "50", ""], false)])
+    func aSeparatorMayEndEveryRowUnlessItCouldHaveSplitTheAmount(cells: [String], isTaken: Bool) {
+        let csv = CSVRows([["kind", "cents", "balance"], ["a"] + cells])
+        let table = try? TableReading(category: "kind", amount: "cents", mark: .point).table(of: csv, header: 0)
+        #expect((table != nil) == isTaken)
     }
 
     @Test func sumsKeepTheirDecimals() {

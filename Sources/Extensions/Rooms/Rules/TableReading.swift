@@ -77,10 +77,9 @@ package struct TableReading: Sendable, Equatable {
         table.shape.amountColumn = names[amountPlace].stripped
         var rows: [Row] = []
         var empty: [Int] = []
+        let isRegular = Set(csv.rows[start...].lazy.filter { !$0.allSatisfy(\.isBlank) }.map(\.count)).count == 1
         for (number, cells) in zip((start + 1)..., csv.rows[start...]) where !cells.allSatisfy(\.isBlank) {
-            // A decimal comma without quotation marks splits an amount, and moves the rest to the right.
-            if cells.count > names.count, amountPlace < names.count - 1 || !cells[names.count...].allSatisfy(\.isBlank)
-            {
+            if Self.mayBeShifted(cells, columns: names.count, amountPlace: amountPlace, isRegular: isRegular) {
                 throw refusal(
                     number,
                     "it has \(cells.count) cells, and \(hasHeader ? "the header has" : "most have") \(names.count)",
@@ -88,7 +87,7 @@ package struct TableReading: Sendable, Equatable {
             }
             let category = cells.indices.contains(categoryPlace) ? cells[categoryPlace] : ""
             let text = cells.indices.contains(amountPlace) ? cells[amountPlace] : ""
-            if text.isBlank {
+            if text.isBlank || ["-", "–", "—"].contains(text.stripped) {
                 empty.append(number)
             } else {
                 rows.append((number, category, text, try cell(text, number)))
@@ -96,6 +95,17 @@ package struct TableReading: Sendable, Equatable {
         }
         if !empty.isEmpty { table.doubts.append("left out, because column \(amountColumn) is empty: \(listed(empty))") }
         return rows
+    }
+
+    /// A decimal comma without quotation marks splits an amount, and moves the rest to the right. Some banks merely end
+    /// every row with a separator.
+    /// - Parameter isRegular: all rows have the same number of cells.
+    private static func mayBeShifted(_ cells: [String], columns: Int, amountPlace: Int, isRegular: Bool) -> Bool {
+        guard cells.count > columns else { return false }
+        guard cells[columns...].allSatisfy(\.isBlank) else { return true }
+        guard amountPlace < columns - 1 else { return false }
+        let hasDecimals = cells[amountPlace].suffix(3).contains { ".,".contains($0) }
+        return !isRegular || !hasDecimals
     }
 
     private static func numberedColumns(of rows: [[String]]) -> [String] {
