@@ -214,6 +214,19 @@ class Tests(Questions):
                    lambda: self.owner.json("quloud vault ask papers scaffolding")[0]["backedUpAt"] > before["backedUpAt"])
         self.owner.sudo("quloud vault ask papers scaffolding").says(r"(?s)ferry.eml.*900 euros.*searched the backup of")
 
+    def a_change_that_keeps_size_and_time_is_indexed(self):
+        for word in "aardvark", "flamingo":
+            self.owner.write("~/extra/pin.txt", f"{word} zzqzanzibar")
+            os.utime(self.owner.path("~/extra/pin.txt"), (1e9, 1e9))
+            self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+            self.owner.sudo("quloud vault index papers")
+            self.owner.sudo("quloud vault ask papers zzqzanzibar").says(word)
+
+    def a_rewrite_leaves_no_word_in_the_index(self):
+        self.owner.path("~/extra/pin.txt").unlink()
+        self.owner.sudo("quloud rewrite --exclude /home/ada/extra/pin.txt --yes")
+        eventually("no file has the word", lambda: not files_with(self.owner, "zanzibar"))
+
     def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
         self.owner.stop()
         self.owner.write(f"{papers.FOLDER}/sub/lease.txt", "old")

@@ -40,8 +40,7 @@ package struct SearchExtension: NodeExtension {
         for vault in Set(try await owner.context.vaults.all().epochs.map(\.name)).sorted() {
             for name in try await indexes.names(of: vault) where name.owner == nil {
                 try await indexes.open(name).closing { index in
-                    let gone = try await index.stamps().keys.filter { isRemoved(.normalised(PathText.bytes($0) ?? [])) }
-                    try await index.put(gone.map { IndexedFile($0, stamp: "", .removed) })
+                    try await index.erase { isRemoved(.normalised(PathText.bytes($0) ?? [])) }
                 }
             }
         }

@@ -80,6 +80,8 @@ package protocol TextIndex: Sendable {
     func stamps() async throws(CatalogError) -> [String: String]
     /// Each takes the place of what was there of the same file.
     func put(_ files: [IndexedFile]) async throws(CatalogError)
+    /// Removes these files and the questions that they answered, and overwrites what is left of all removed files.
+    func erase(_ isErased: @Sendable (_ path: String) -> Bool) async throws(CatalogError)
     /// The first files by path whose content is a `document`, until there are `limit` or they have so many bytes.
     func documents(limit: Int, bytes: Int) async throws(CatalogError) -> [(path: String, stamp: String, bytes: [UInt8])]
     func skipped() async throws(CatalogError) -> [SkippedFile]

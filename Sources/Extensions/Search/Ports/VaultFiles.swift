@@ -55,6 +55,13 @@ package struct BrowsedVault: VaultFiles {
         path.split(separator: UInt8(ascii: "/")).starts(with: folder.split(separator: UInt8(ascii: "/")))
     }
 
+    /// Not the time, which a program may keep although the content changes.
+    private func stamp(of entry: SnapshotEntry, in snapshot: Snapshot) async throws -> String {
+        guard entry.size <= FileKind.documentMax else { return "\(entry.size)" }
+        let digest = try await browser.contentDigest(of: entry, in: snapshot)
+        return "\(entry.size) \(digest.hex.prefix(24))"
+    }
+
     package func each(_ visit: (VaultFile) async throws -> Bool) async throws {
         var seen: Set<String> = []
         for (index, snapshot) in snapshots.enumerated().reversed() {
@@ -71,8 +78,7 @@ package struct BrowsedVault: VaultFiles {
                     guard !covered.contains(where: { Self.has($0, whole) }), seen.insert(name).inserted else {
                         continue
                     }
-                    let stamp =
-                        "\(entry.size) \(entry.attributes.modifiedSeconds).\(entry.attributes.modifiedNanoseconds)"
+                    let stamp = try await stamp(of: entry, in: snapshot)
                     let file = VaultFile(path: name, size: entry.size, stamp: stamp) { [browser] in
                         try await browser.read(path, in: snapshot, at: $0, count: $1)
                     }

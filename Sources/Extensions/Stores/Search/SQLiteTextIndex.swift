@@ -26,6 +26,7 @@ package actor SQLiteTextIndex: TextIndex {
                 if let path { try Database.open(at: path, schema: .texts) } else {
                     try Database.inMemory(schema: .texts)
                 }
+            _ = try database?.first("PRAGMA secure_delete = ON") { $0.int(0) }
         } catch {
             throw CatalogError(error)
         }
@@ -57,6 +58,18 @@ package actor SQLiteTextIndex: TextIndex {
             try database.transaction { () throws(DatabaseError) in
                 for file in files { try Self.put(file, in: database) }
             }
+        }
+    }
+
+    package func erase(_ isErased: @Sendable (_ path: String) -> Bool) throws(CatalogError) {
+        try put(stamps().keys.filter(isErased).map { IndexedFile($0, stamp: "", .removed) })
+        try using { database in
+            let asked = try database.rows("SELECT number, files FROM history") { ($0.int(0), $0.text(1)) }
+            for (number, files) in asked where files.split(separator: "\n").map(String.init).contains(where: isErased) {
+                try database.run("DELETE FROM history WHERE number = ?", .integer(number))
+            }
+            // FTS5 only marks deleted words until it merges its segments.
+            try database.run("INSERT INTO words (words) VALUES ('optimize')")
         }
     }
 
@@ -224,9 +237,6 @@ package actor SQLiteTextIndex: TextIndex {
     }
 
     package func clearHistory() throws(CatalogError) {
-        try using { database in
-            _ = try database.first("PRAGMA secure_delete = ON") { $0.int(0) }
-            try database.run("DELETE FROM history")
-        }
+        try using { try $0.run("DELETE FROM history") }
     }
 }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 
 /// Shows snapshots as a file system does: an entry by its path, the entries of a folder, some bytes of a file. Memory does not grow with
 /// the snapshots.
@@ -178,6 +179,17 @@ package actor SnapshotBrowser {
             bytes.replaceSubrange(start..<start + length, with: chunk.payload[part])
         }
         return bytes
+    }
+
+    /// A hash that changes with a regular file's content. It needs only the manifest.
+    package func contentDigest(of entry: SnapshotEntry, in snapshot: Snapshot) async throws -> Bytes32 {
+        var segments = entry.record.segments
+        if segments.reduce(0, { $0 + Int64($1.length) }) < entry.size {
+            let manifest = try await manifest(of: snapshot)
+            var map = try await map(of: entry.path, in: manifest)
+            segments = try await map.segments(from: 0, to: entry.size, in: manifest)
+        }
+        return SHA256.hash(segments.flatMap(\.digest.bytes))
     }
 
     private func map(of path: TreePath, in manifest: ManifestIndex) async throws -> FileMap {
