@@ -4,6 +4,7 @@
 //   node database.mts upload NAME FILE
 //   node database.mts download NAME FILE [BEFORE]
 //
+// Uploading needs a token with --append, and downloading one with --read.
 // BEFORE is a time such as 2027-03-01T12:00Z. It needs Node.js 24 or newer, and no packages.
 
 import { createHash } from "node:crypto";

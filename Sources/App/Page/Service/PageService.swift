@@ -122,7 +122,9 @@ package struct PageService: Sendable {
     private static let parts = [["files"], ["search"]]
 
     private static let nothing = HTTPResponse.failure(
-        404, Failure(.notFound, "not found", hint: "the web UI is at /"))
+        404,
+        Failure(.notFound, "not found", hint: "check the route, and that no name in it has a slash; the web UI is at /")
+    )
     private static let notLetIn = HTTPResponse.failure(
         401, Failure(.usage, "you are not signed in", hint: "run `quloud page` to get a sign-in link")
     )

@@ -50,6 +50,9 @@ package struct RoomError: Error, Codable, Sendable, Equatable {
     /// Never has values of a profile, a ballot or a table.
     package let detail: String
 
+    /// Travels as the detail of `hostAway`, because older releases know no other name for it.
+    static let notUploaded = "it has the ballot, but signs no receipt until its holders have it too"
+
     /// The text is cut to what a message carries.
     package init(_ name: Name, _ party: Party, _ detail: String) {
         (self.name, self.party, self.detail) = (name, party, detail.plain(sizeMax: 255))
@@ -92,6 +95,8 @@ extension RoomError: ExplainedError {
             "do not rely on this result, and tell the others who take part"
         case .challengeDishonest: "do not join this room; nothing about your key was disclosed"
         case .evaluatorsDisagree: "nothing was decrypted; put the table again with other evaluators"
+        case .hostAway where detail.hasSuffix(Self.notUploaded):
+            "run the same command again later for the receipt; the organiser's upload waits for the broker, a holder or a backup"
         case .hostAway: "try again when the organiser's node is running; `quloud friends` shows who is online"
         case .tallierAway: "run `quloud room result ROOM` when the talliers' nodes are running"
         case .evaluatorAway:

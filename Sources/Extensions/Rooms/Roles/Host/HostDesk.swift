@@ -88,7 +88,7 @@ struct HostDesk: Sendable {
     /// A receipt must hold even if this machine is lost right afterwards.
     private func requireUpload(of id: Bytes32) async throws {
         guard try await me.tryUpload(RoomBook.log(of: id)) else {
-            throw RoomError(.hostAway, .local, "it has the ballot, but signs no receipt until its holders have it too")
+            throw RoomError(.hostAway, .local, RoomError.notUploaded)
         }
     }
 

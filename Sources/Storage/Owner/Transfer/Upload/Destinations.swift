@@ -143,7 +143,7 @@ final class Destinations: Sendable {
         case is NoHolders: "no holder is online to accept data"
         case is TooFewHolders: "too few holders are online for erasure coding"
         case is HoldersFull: "the holders are full"
-        case let error as FabricError: error.description
+        case let error as FabricError: error.kind == .unreachable ? "the broker is unreachable" : error.description
         default: nil
         }
     }
