@@ -5,7 +5,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         to head: HeadRecord, after previous: HeadMark?, adding: [Snapshot], forgetting: Set<SnapshotID>, ring: [UInt8]?,
         custody: CustodyAddition?, at moment: Timestamp
     ) throws(CatalogError) -> Bool {
-        let before = listed.take()
+        var before = listed.take()
         let isNewest: Bool = try write { (database) throws(DatabaseError) in
             let newest = try Self.head(database)
             guard newest == head || newest?.mark == previous else { return false }
@@ -23,9 +23,9 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             try Self.keep(head, database)
             return true
         }
-        if isNewest, let before, before.head == previous, forgetting.isEmpty {
-            let replaced = Set(adding.map(\.id))
-            listed = (head.mark, (before.snapshots.filter { !replaced.contains($0.id) } + adding).inHistoryOrder)
+        if isNewest, before?.head == previous, forgetting.isEmpty, var snapshots = before.take()?.snapshots {
+            snapshots.addInHistoryOrder(adding)
+            listed = (head.mark, snapshots)
         }
         return isNewest
     }

@@ -2,7 +2,9 @@ package import QuloudCore
 
 extension SQLiteOwnerCatalog {
     package func summary() throws(CatalogError) -> CatalogSummary {
-        try read { (database) throws(DatabaseError) in
+        // Counting reads every row, and each backup asks for many summaries.
+        let snapshots = try listed?.head == head()?.mark ? listed?.snapshots.count : nil
+        return try read { (database) throws(DatabaseError) in
             var summary =
                 try database.first(
                     "SELECT chunks, sealed_bytes, below_quorum, without_replica, pending, in_pieces FROM totals"
@@ -19,7 +21,9 @@ extension SQLiteOwnerCatalog {
             summary.chunksUnplaced =
                 try database.first("SELECT count(*) FROM chunks WHERE NOT placed AND whole IS NULL") { $0.int(0) } ?? 0
             summary.snapshots =
-                try database.first("SELECT count(*) FROM snapshots WHERE forgotten_at IS NULL") { $0.int(0) } ?? 0
+                if let snapshots { snapshots } else {
+                    try database.first("SELECT count(*) FROM snapshots WHERE forgotten_at IS NULL") { $0.int(0) } ?? 0
+                }
             let nodes = try database.rows(
                 """
                 SELECT id, agreement_key, label, last_seen, valid, unproved, suspect, lost, sealed_bytes,

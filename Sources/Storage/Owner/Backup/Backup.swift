@@ -77,7 +77,7 @@ package struct Backup: Sendable {
     }
 
     package func run(_ task: BackupTask) async throws -> BackupResult {
-        let forecast = try await SpaceForecast(context)
+        let forecast = try await SpaceForecast(context, for: task)
         let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in
             forecast.report($0, to: observer)
         }

@@ -8,9 +8,11 @@ final class SpaceForecast: Sendable {
     private let storedBytes: Int64
     private let hasWarned = Atomic(false)
 
-    init(_ context: OwnerContext) async throws {
+    init(_ context: OwnerContext, for task: BackupTask) async throws {
         self.context = context
-        let backups = try await context.catalog.allSnapshots().filter { !$0.isOfObject }
+        // An object shares nothing with earlier snapshots.
+        let isObject = !task.checksSource && task.notes.tags.contains(Snapshot.objectTag)
+        let backups = isObject ? [] : try await context.catalog.allSnapshots().filter { !$0.isOfObject }
         storedBytes = backups.newestOfEach.reduce(0) { $0 + $1.bytes }
     }
 

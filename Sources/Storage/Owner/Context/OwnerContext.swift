@@ -45,6 +45,7 @@ package final class OwnerContext: Sendable {
     /// It reads what somebody else shares.
     let isReader: Bool
     package let releaseLock: ReleaseLock
+    let listEncoder: SnapshotListEncoder
 
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
@@ -57,6 +58,7 @@ package final class OwnerContext: Sendable {
         isReader = false
         destination = nil
         releaseLock = ReleaseLock()
+        listEncoder = SnapshotListEncoder()
         self.keys = keys
         vaults = Vaults(keys, catalog: catalog, time: time, entropy: entropy)
         self.catalog = catalog
@@ -96,6 +98,7 @@ package final class OwnerContext: Sendable {
         self.catalog = catalog
         isReader = scratch != nil || other.isReader
         releaseLock = other.releaseLock
+        listEncoder = other.listEncoder
         self.fabric = export?.fabric ?? fabric ?? other.fabric
         (links, bypass) = export == nil ? (other.links, other.bypass) : (nil, nil)
         broker = other.broker

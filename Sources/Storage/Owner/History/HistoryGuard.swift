@@ -57,7 +57,9 @@ package actor HistoryGuard {
         // Looked at last: what this owner itself signed meanwhile is in the catalog by then.
         let found = survey.found
         guard !found.isEmpty else { return }
-        let newest = try await context.catalog.head()?.sequence ?? 0
+        let head = try await context.catalog.head()
+        guard found.contains(where: { $0.record.mark != head?.mark }) else { return }
+        let newest = head?.sequence ?? 0
         let history = Set(try await context.catalog.history())
         guard let rival = found.map(\.record.mark).first(where: { !history.contains($0) }) else { return }
         throw HistoryError(found: rival, known: newest)

@@ -79,7 +79,7 @@ package struct HistoryWriter: Sendable {
             guard last < .max else { throw HistoryError.ended(at: last) }
             adding = [snapshot.numbered(last + 1)]
             forgetting = Set(snapshots.filter(snapshot.replaces).map(\.id))
-            for var earlier in snapshots {
+            for var earlier in holds.isEmpty ? [] : snapshots {
                 guard let hold = holds[earlier.id] else { continue }
                 earlier.notes.hold = hold
                 adding.append(earlier)
@@ -97,7 +97,9 @@ package struct HistoryWriter: Sendable {
         let facts = facts(of: change, among: snapshots)
         let custody = try await CustodyWriter(context).draft(facts) { try await place($0[...], through: stage) }
         let leaving = forgetting.union(adding.map(\.id))
-        snapshots = snapshots.filter { !leaving.contains($0.id) } + adding
+        snapshots.reserveCapacity(snapshots.count + adding.count)
+        snapshots.removeAll { leaving.contains($0.id) }
+        snapshots += adding
         let list = SnapshotList(
             snapshots: snapshots, history: try await context.catalog.history(), ring: try await context.vaults.sealed(),
             custody: custody.part)
@@ -133,7 +135,7 @@ package struct HistoryWriter: Sendable {
     }
 
     private func submit(_ list: SnapshotList, to stage: SealingStage) async throws -> [ChunkRef] {
-        let bytes = try list.readableEncoding()
+        let bytes = try context.listEncoder.encode(list)
         guard bytes.count <= Self.listSizeMax else {
             throw Failure(
                 .failed,

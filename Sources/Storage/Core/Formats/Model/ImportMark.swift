@@ -16,6 +16,19 @@ extension SnapshotNotes {
 }
 
 extension [Snapshot] {
+    /// Adds or replaces snapshots in a list that is in the order of the history, and keeps that order.
+    package mutating func addInHistoryOrder(_ added: [Snapshot]) {
+        if added.count == 1, let new = added.first, new.notes.importMark == nil,
+            indices.allSatisfy({
+                self[$0].number < new.number && self[$0].id != new.id && self[$0].notes.importMark == nil
+            })
+        {
+            return append(new)
+        }
+        let replaced = Set(added.map(\.id))
+        self = (filter { !replaced.contains($0.id) } + added).inHistoryOrder
+    }
+
     /// The order of the history. Snapshots of Quloud's own go by their numbers, because clocks may jump. An imported one
     /// gets a high number, so it goes by its time instead; but never behind the newest own snapshot, or that of its set.
     package var inHistoryOrder: [Snapshot] {

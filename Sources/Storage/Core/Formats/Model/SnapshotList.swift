@@ -19,7 +19,8 @@ package struct SnapshotList: Sendable, Equatable {
         snapshots: [Snapshot], history: [HeadMark], ring: [UInt8], custody: CustodyPart = CustodyPart()
     ) {
         self.custody = custody
-        self.snapshots = snapshots.sorted { $0.number < $1.number }
+        let isSorted = snapshots.indices.dropFirst().allSatisfy { snapshots[$0 - 1].number < snapshots[$0].number }
+        self.snapshots = isSorted ? snapshots : snapshots.sorted { $0.number < $1.number }
         self.history = history.sorted()
         self.ring = ring
     }
