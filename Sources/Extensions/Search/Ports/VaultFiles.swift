@@ -5,6 +5,9 @@ import QuloudOwner
 package struct VaultFile: Sendable {
     package typealias Read = @Sendable (_ offset: Int64, _ count: Int) async throws -> [UInt8]
 
+    /// No larger file is ever read.
+    static let sizeMax = 32 << 20
+
     package let path: String
     package let size: Int64
     /// Tells whether the file is still the same.
@@ -57,7 +60,7 @@ package struct BrowsedVault: VaultFiles {
 
     /// Not the time, which a program may keep although the content changes.
     private func stamp(of entry: SnapshotEntry, in snapshot: Snapshot) async throws -> String {
-        guard entry.size <= FileKind.documentMax else { return "\(entry.size)" }
+        guard entry.size <= VaultFile.sizeMax else { return "\(entry.size)" }
         let digest = try await browser.contentDigest(of: entry, in: snapshot)
         return "\(entry.size) \(digest.hex.prefix(24))"
     }

@@ -11,7 +11,7 @@ enum FileKind: Equatable {
     case unnamed
     case skipped(String)
 
-    static let documentMax = 32 << 20
+    static let documentMax = VaultFile.sizeMax
     /// Enough for the headers of a mail.
     static let headSize = 64 << 10
     static let packages = "bubblewrap, python3-lxml, python3-openpyxl and uchardet"
