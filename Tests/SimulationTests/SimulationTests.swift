@@ -47,12 +47,6 @@ import Testing
         #expect(reached.contains("green: recovered from the words"), "\(run.output)")
     }
 
-    /// Pieces that were pruned and uploaded again, so that nodes have two of a chunk.
-    @Test func aRepeatedRecoveryCountsEveryPiece() async throws {
-        let run = try await simulate("--seed", "4531", "--verbose")
-        #expect(run.exit == .code(0) && run.output.contains("1  recovery compared"), "\(run.output)")
-    }
-
     /// Sets in pieces, a quorum of one, and the holder of the vault's list switched off.
     @Test(arguments: [12918, 14047]) func theHeirFindsTheVaultWhileStatusIsGreen(seed: Int) async throws {
         let run = try await simulate("--green", "--seed", "\(seed)")

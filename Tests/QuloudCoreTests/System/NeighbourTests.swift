@@ -88,6 +88,23 @@ extension SystemTests {
             }
         }
 
+        /// After a prune and a new upload, nodes have two pieces of a chunk. Neighbours show none at the older holder.
+        @Test func aRecoveryLooksFurtherWherePiecesCrowdOnANode() async throws {
+            try await World.with(holders: 2) { world, _ in
+                _ = try await world.join(3) { $0.profile = .base(announcing: "0.3.0") }
+                let owner = try world.owner(edit: edit(.pieces))
+                owner.tree.write("/home/file", testBytes(1_500_000))
+                try await owner.forget(owner.backup().snapshot)
+                _ = try await owner.prune()
+                _ = try await owner.backup(["/home"]) { $0.forcesReading = true }
+                let successor = try world.owner(edit: edit(.pieces))
+                _ = try await successor.recover()
+                let summary = try await successor.catalog.summary()
+                #expect(summary.chunksInPieces > 100)
+                #expect(summary.chunksBelowQuorum == 0, "pieces-stay-crowded")
+            }
+        }
+
         @Test func aHolderThatIgnoresTheRequestIsAskedForEachChunk() async throws {
             try await withBackup(.copies) { _, holders, owner, _ in
                 for holder in holders {
