@@ -295,7 +295,7 @@ def alternatives(texts: list[str]) -> Iterator[str]:
     """The longest, and the lines of the others that add a word: any of them may have an attachment, or be a stub."""
     known: set[str] = set()
     for text in sorted(texts, key=len, reverse=True):
-        yield from (line for line in text.splitlines() if not known.issuperset(re.findall(r"\w+", line)))
+        yield from (line for line in text.splitlines() if not known or not known.issuperset(re.findall(r"\w+", line)))
         known.update(re.findall(r"\w+", text))
 
 
