@@ -227,6 +227,14 @@ class Tests(Programs):
                "an earlier version is a snapshot")
         eventually("the status is green", lambda: readme.is_green(self.garden))
 
+    def a_node_with_only_objects_restores_them_as_files(self):
+        self.hub.sudo("quloud vault create notes")
+        token = self.hub.sudo("quloud token create notes --vault notes --append").output.strip()
+        Client(self.hub).call("putObject", token, "notes", "plan", body=b"sow")
+        restore = self.hub.sudo("quloud restore --all --to /srv/all")
+        expect(self.hub.path("/srv/all/quloud-objects/notes/plan").read_bytes() == b"sow", "the object is restored")
+        expect("not restored" not in restore.output + restore.errors, "no note denies it")
+
     def a_vault_is_asked_once_it_has_an_index(self):
         question = {"question": "Where is the spare key?"}
         self.use("askVault", body=question, status=404)

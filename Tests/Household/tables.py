@@ -139,7 +139,7 @@ class Tables:
 
     def latest_passes_over_a_table(self):
         self.ada.sudo("quloud ls latest").says("films-")
-        self.ada.sudo("quloud restore --all --to /srv/all")
+        self.ada.sudo("quloud restore --all --to /srv/all").says("tables are not restored as files")
         expect([one.name for one in self.ada.path("/srv/all").iterdir()] == ["home"], "only the backup is restored")
         newest = [one["createdAt"] for one in self.ada.json("quloud snapshots") if "table" not in one["tags"]][-1]
         expect(self.ada.json("quloud status", (0, 3))[-1]["owner"]["lastSnapshotAt"] == newest, "a table is not the last backup")

@@ -95,12 +95,12 @@ package struct RestoreRequest: Operation {
         var total = RestoreReport(
             snapshot: latest.id.description, takenAt: latest.createdAt.milliseconds, newer: 0, target: target, files: 0,
             unchanged: 0, bytes: 0, problems: 0, incomplete: 0, missed: 0, seconds: 0)
-        if snapshots.contains(where: \.isOfProgram) {
-            let text = "objects, uploaded databases and tables are not restored as files; they stay available as before"
+        let steps = RestorePlan.everything(in: snapshots)
+        if snapshots.contains(where: \.isOfProgram), !steps.contains(where: \.snapshot.isOfProgram) {
+            let text = "objects, uploaded databases and tables are not restored as files"
             emit(.note(NoteReport(isWarning: false, text: text)))
         }
         // Where snapshots overlap, the newest sets a folder's attributes: last if it replaces, and first if it does not.
-        let steps = RestorePlan.everything(in: snapshots)
         for index in overwrite ? steps.indices.reversed() : Array(steps.indices) {
             let step = steps[index]
             let superseded = RestorePlan.superseded(in: step, by: Array(steps[..<index]), owner.browser)
