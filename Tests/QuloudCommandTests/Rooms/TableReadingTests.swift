@@ -72,7 +72,8 @@ import Testing
     ])
     func anOrdinaryLastRowCounts(rows: [[String]]) throws { #expect(try table(rows).amounts.count == rows.count) }
 
-    @Test(arguments: [["c", "3"], ["Total:", "4"]]) func aDoubtfulLastRowCountsWithAWarning(last: [String]) throws {
+    @Test(arguments: [["c", "3"], ["Total:", "4"], ["Consumables", "3"], ["Summer camp", "3"]])
+    func aDoubtfulLastRowCountsWithAWarning(last: [String]) throws {
         let table = try table([["a", "1"], ["b", "2"], last])
         #expect(table.amounts.count == 3 && table.doubts.first?.hasPrefix("row 4 is counted, but") == true)
     }

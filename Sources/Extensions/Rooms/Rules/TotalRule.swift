@@ -8,12 +8,10 @@ package enum TotalRule {
     private static let convincingRows = 10
     private static let labels = Set(
         [
-            "total", "totals", "grand total", "sum", "summe", "gesamt", "gesamtsumme", "totaal", "totale", "totalt",
+            "total", "totals", "grand total", "sum", "summe", "gesamt", "gesamtsumme", "gesamtbetrag", "subtotal",
+            "totaal", "totale", "totalt",
             "summa", "suma", "razem", "celkem", "итого", "合計", "合计", "합계",
         ].map(\.folded))
-
-    /// Parts of longer labels, such as "Total 2026". Payees have them too, so they count only with the right sum.
-    private static let stems = ["total", "sum", "gesamt"]
 
     /// nil if it could be either.
     /// - Parameter label: its category, folded; nil if other rows have that category too.
@@ -22,7 +20,9 @@ package enum TotalRule {
         let isCalledTotal = labels.contains(label.filter { $0 != ":" })
         guard amount == others.reduce(0, +) else { return isCalledTotal ? nil : .data }
         let rows = others.count { $0 != 0 }
-        if isCalledTotal || rows >= 2 && stems.contains(where: label.contains)
+        // As in "Total 2026". Payees have such words too, so they count only with the right sum.
+        let hasWord = label.split { !$0.isLetter }.contains { labels.contains(String($0)) }
+        if isCalledTotal || rows >= 2 && hasWord
             || amount != 0 && rows >= (label.isEmpty ? 2 : convincingRows)
         {
             return .total
