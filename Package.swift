@@ -408,11 +408,11 @@ if Context.environment["QULOUD_TEST_TARGETS"] == "vectors" {
 func optimization(of target: Target) -> [String] {
     let offTheDataPath = [
         "quloud", "QuloudDaemon", "QuloudPage", "QuloudPresentation", "QuloudSharing", "QuloudJobs", "QuloudWorker",
-        "QuloudRooms", "QuloudBFV", "QuloudNetwork", "QuloudDiscovery", "QuloudHTTP", "QuloudConfiguration",
+        "QuloudBFV", "QuloudNetwork", "QuloudDiscovery", "QuloudHTTP", "QuloudConfiguration",
         "QuloudControl", "QuloudNotifications", "QuloudReachability", "QuloudMembership", "QuloudDelegation",
     ]
     // They mostly wait for other code, and size is quicker to optimize for.
-    let orchestrating = ["QuloudOwner", "QuloudServices"]
+    let orchestrating = ["QuloudOwner", "QuloudServices", "QuloudRooms"]
     if target.name == "CompilerTests" { return ["-O"] }
     if Context.environment["QULOUD_UNOPTIMIZED"] != nil { return ["-Onone", "-DDEBUG"] }
     if target.type == .test || offTheDataPath.contains(target.name) { return ["-Onone"] }
