@@ -227,6 +227,17 @@ class Tests(Questions):
         self.owner.sudo("quloud rewrite --exclude /home/ada/extra/pin.txt --yes")
         eventually("no file has the word", lambda: not files_with(self.owner, "zanzibar"))
 
+    def a_deleted_file_leaves_no_word_in_the_index(self):
+        self.owner.write("~/extra/code.txt", "zzqtimbuktu")
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+        self.owner.sudo("quloud vault index papers")
+        expect(files_with(self.owner, "timbuktu"), "the index has the word")
+        self.owner.path("~/extra/code.txt").unlink()
+        self.owner.write("~/extra/other.txt", "harmless")
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+        self.owner.sudo("quloud vault index papers")
+        eventually("no file has the word", lambda: not files_with(self.owner, "timbuktu"))
+
     def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
         self.owner.stop()
         self.owner.write(f"{papers.FOLDER}/sub/lease.txt", "old")

@@ -54,23 +54,34 @@ package actor SQLiteTextIndex: TextIndex {
     }
 
     package func put(_ files: [IndexedFile]) throws(CatalogError) {
+        let removes = files.contains { if case .removed = $0.content { true } else { false } }
         try using { database in
             try database.transaction { () throws(DatabaseError) in
                 for file in files { try Self.put(file, in: database) }
+                if removes { try Self.dropDeletedWords(in: database) }
             }
         }
     }
 
     package func erase(_ isErased: @Sendable (_ path: String) -> Bool) throws(CatalogError) {
-        try put(stamps().keys.filter(isErased).map { IndexedFile($0, stamp: "", .removed) })
+        let files = try stamps().keys.filter(isErased).map { IndexedFile($0, stamp: "", .removed) }
         try using { database in
             let asked = try database.rows("SELECT number, files FROM history") { ($0.int(0), $0.text(1)) }
-            for (number, files) in asked where files.split(separator: "\n").map(String.init).contains(where: isErased) {
-                try database.run("DELETE FROM history WHERE number = ?", .integer(number))
+            let affected = asked.filter { $1.split(separator: "\n").map(String.init).contains(where: isErased) }
+            try database.transaction { () throws(DatabaseError) in
+                for file in files { try Self.put(file, in: database) }
+                for (number, _) in affected {
+                    try database.run("DELETE FROM history WHERE number = ?", .integer(number))
+                }
+                // Also when no file matched: release 0.3 left the words of removed files behind.
+                try Self.dropDeletedWords(in: database)
             }
-            // FTS5 only marks deleted words until it merges its segments.
-            try database.run("INSERT INTO words (words) VALUES ('optimize')")
         }
+    }
+
+    /// FTS5 only marks deleted words until it merges its segments.
+    private static func dropDeletedWords(in database: Database) throws(DatabaseError) {
+        try database.run("INSERT INTO words (words) VALUES ('optimize')")
     }
 
     private static func put(_ file: IndexedFile, in database: Database) throws(DatabaseError) {
