@@ -32,6 +32,7 @@ for file, text in {
     "stub.eml": HEAD + multipart("alternative", STUB, HTML + "needle"),
     "twice.eml": HEAD + multipart("alternative", PLAIN + "a\nneedle", HTML + "a <b>needle</b>"),
     "branch.eml": HEAD + multipart("alternative", STUB, multipart("mixed", HTML + "order", PLAIN + "needle")),
+    "smile.eml": HEAD + multipart("alternative", PLAIN + "needle\n:-)", HTML + "<p>needle</p><p>:-)</p>"),
     "name.eml": HEAD + multipart("mixed", 'Content-Type: image/png; name="Kündigung needle.png"\n\nx'),
     "unescaped.mbox": f"From - Mon\n{HEAD}\nHello\n\nFrom Monday on\nNote: needle\n\nFrom - Tue\n{HEAD}\nBye\n",
     "declared.html": '<meta charset="utf-16"><p>needle here</p>\n',

@@ -84,7 +84,8 @@ struct DocumentTests {
         try await SQLiteTextIndex.open(at: nil).closing { index in
             try await Self.read(papers, into: index)
             let found = try await index.search("needle", limit: 20)
-            #expect(Set(found.map(\.path)).count == 9)
+            #expect(Set(found.map(\.path)).count == 10)
+            #expect(found.contains { $0.text.contains(":-)") })
             #expect(found.allSatisfy { $0.text.ranges(of: "needle").count == 1 && !$0.text.contains("\u{FFFD}") })
         }
     }
