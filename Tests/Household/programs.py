@@ -212,6 +212,15 @@ class Tests(Programs):
         expect(rows_in(file) == ["hoe"], "the newest comes back")
         self.sudo("quloud ls latest").says("shop")
 
+    def an_upload_keeps_its_name(self):
+        read, local = self.token("till-later", "--database till.db --read"), "/srv/shop/till.db"
+        uploaded = self.call("getDatabase", read, "till.db").body
+        self.garden.path(local).write_bytes(self.garden.path(SHOP).read_bytes())
+        self.sudo(f"quloud database add {local} --name till.db")
+        self.sudo("quloud backup --set till.db")
+        expect(self.call("getDatabase", read, "till.db").body == uploaded, "the token still opens the upload")
+        expect(len(self.json(f"quloud database versions {local}")) == 1, "the path names the local database")
+
     def objects_have_versions_and_leave_the_status_green(self):
         name, large = "plan für 2030.txt", os.urandom(8 * MIB)
         self.use("getObject", name, status=404)

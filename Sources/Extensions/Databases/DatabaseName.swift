@@ -31,8 +31,11 @@ struct DatabaseName: Sendable {
 
     /// The versions of the one that is meant, out of all that fit.
     func choice(of fitting: [DatabaseVersion]) throws(Failure) -> [DatabaseVersion] {
+        // An upload gets only a free name, and keeps it: its tokens must not open a database that is added later.
+        let upload = Array(Snapshot.uploadsFolder.utf8) + typed.bytes
         let meanings: [(DatabaseVersion) -> Bool] = [
-            { $0.path == path }, { $0.snapshot.notes.set == typed.exactText }, { isEnd(of: $0.path) },
+            { $0.path == upload }, { $0.path == path }, { $0.snapshot.notes.set == typed.exactText },
+            { isEnd(of: $0.path) },
         ]
         for isMeant in meanings {
             let meant = fitting.filter(isMeant)
