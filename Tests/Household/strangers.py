@@ -225,6 +225,22 @@ def limits(internet):
         eventually("it is repaired", lambda: ghost.sudo("quloud heal", None).status == 0)
         films.restore()
 
+    def a_scrub_reports_either_store_without_the_other():
+        garden.sudo("quloud config set holder.enabled false")
+        garden.sudo("quloud scrub", (0, 4)).says("chunk")
+        expect("strangers" in garden.json("quloud holdings")[0], "holdings shows the strangers' store")
+        garden.sudo("quloud config set holder.enabled true")
+        garden.stop()
+        folder = garden.path("/var/lib/quloud/strangers")
+        aside = folder.rename(folder.with_name("aside"))
+        folder.touch()
+        readme.start(garden)
+        garden.sudo("quloud scrub", (1, 2, 3)).says("of members: 0 damaged")
+        garden.stop()
+        folder.unlink()
+        aside.rename(folder)
+        readme.start(garden)
+
     def a_flood_is_metered_and_holds_up_no_friend():
         open_door(hub, "--rate 100kB/s --rate-each 50kB/s")
         before, began = hub.home.bytes_on_line(), time.monotonic()

@@ -12,8 +12,16 @@ package struct ScrubRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ScrubReport {
         var report = ScrubReport(chunks: 0, damaged: 0, totalDamaged: 0, seconds: 0)
         try await scrub(node.mainHolder(), into: &report)
-        if node.holder != nil, let strangers = try node.roles.strangerStore() {
-            try await scrub(strangers, into: &report)
+        guard node.holder != nil else { return report }
+        let members = report
+        do {
+            if let strangers = try node.roles.strangerStore() { try await scrub(strangers, into: &report) }
+        } catch {
+            // Reading the members' store may have taken hours, so its result must not be lost.
+            let checked = Wording.count(members.chunks, "chunk")
+            let text = "checked \(checked) of members: \(Wording.number(members.totalDamaged)) damaged or missing"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+            throw error
         }
         return report
     }
