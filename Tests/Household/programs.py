@@ -242,7 +242,7 @@ class Tests(Programs):
         Client(self.hub).call("putObject", token, "notes", "plan", body=b"sow")
         restore = self.hub.sudo("quloud restore --all --to /srv/all")
         expect(self.hub.path("/srv/all/quloud-objects/notes/plan").read_bytes() == b"sow", "the object is restored")
-        expect("not restored" not in restore.output + restore.errors, "no note denies it")
+        expect("not restored" not in restore.text, "no note denies it")
 
     def a_vault_is_asked_once_it_has_an_index(self):
         question = {"question": "Where is the spare key?"}

@@ -281,6 +281,7 @@ def limits(internet):
     yield the_space_promised_to_friends_stays_free
     yield data_moves_off_a_holder_that_withdraws
     yield a_lost_copy_is_repaired
+    yield a_scrub_reports_either_store_without_the_other
     yield a_flood_is_metered_and_holds_up_no_friend
     yield a_quota_holds
     yield a_full_network_with_a_new_link_takes_back_only_its_own
