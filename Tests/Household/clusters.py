@@ -178,7 +178,7 @@ def obstacles(internet):
 
 def servers(internet):
     machines = hub, garden, attic = three_hosts.set_up(internet)
-    folder = attic.path("/var/lib/quloud/cohost")
+    folder = attic.path("/var/lib/quloud/cohost/server")
     three_hosts.form(*machines)
 
     def await_restart(machine, cause):
@@ -186,6 +186,7 @@ def servers(internet):
         await_whole(*machines)
 
     def a_server_that_lost_its_store_gets_a_new_one():
+        expect((folder / "store").is_dir(), "the server has a store")
         shutil.rmtree(folder / "store", ignore_errors=True)
         # The server may recreate the folder, and then notices only at the next election.
         with three_hosts.without_power(hub):

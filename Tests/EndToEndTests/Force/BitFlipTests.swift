@@ -152,7 +152,7 @@ extension ForceOnData {
                             // A server may also misread such a store without a word: it is deleted, as the operator would.
                             print("round \(round): the server misreads its store: \(error)")
                             await fleet.hub.stop()
-                            try FileManager.default.removeItem(atPath: folder + "/store")
+                            try FileManager.default.removeItem(atPath: folder + "/server/store")
                             try await fleet.hub.start()
                             try await fleet.settle(ledger)
                         }
