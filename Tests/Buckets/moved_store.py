@@ -44,9 +44,9 @@ def story(internet):
         hub.sudo(f"{STORE} s3://backups/moved")
         is_no_loss("is empty, but this node stores chunks")
         expect(not hub.sudo("rclone lsf remote:backups/moved").output, "nothing was written")
-        blob = min(hub.path("/var/lib/quloud/blobs").glob("??/*")).name
-        hub.sudo(f"rclone copy /var/lib/quloud/blobs remote:backups/moved --exclude {blob}")
-        is_no_loss("lacks 1 chunk")
+        pack = min(hub.path("/var/lib/quloud/blobs").glob("??/*")).name
+        hub.sudo(f"rclone copy /var/lib/quloud/blobs remote:backups/moved --exclude {pack}")
+        is_no_loss("of this node; the store was last used")
         hub.sudo("quloud config unset holder.store")
 
     def the_store_moves_into_the_bucket():

@@ -54,7 +54,7 @@ import Testing
             }
             #expect(
                 lines == [
-                    "backup: 0", "backup: 3", "backup: 3", "restore: 0", "row: 7", "row: 7", "backup: 0", "backup: 0",
+                    "backup: 0", "backup: 3", "backup: 3", "restore: 3", "row: 7", "row: 7", "backup: 0", "backup: 0",
                 ],
                 "\(outcome)")
         }
