@@ -3,6 +3,8 @@
 from fabric import read
 from story import PASSWORD, ROOM
 
+from . import web
+
 
 def await_jobs(browser):
     browser.await_answer("jobs", lambda jobs: all(job["isDone"] for job in jobs))
@@ -12,6 +14,9 @@ def settings(browser):
     browser.change("sets/edit", name="music", values={"keep.daily": ["14"]}, password=PASSWORD)
     browser.change("sets/remove", name="music")
     browser.change("channels/remove", name="phone")
+    # The record has the fields of a recovered channel, because release 0.3.0 brought the removed one back.
+    url = f"http://127.0.0.1:{web.CHANNEL_PORT}/topic"
+    browser.change("channels/add", name="tablet", values={"ntfy": [url]}, secret=web.SECRET)
     browser.ask("POST", "reload")
     browser.settings()
 
