@@ -98,7 +98,7 @@ package struct RestoreRequest: Operation {
         let steps = RestorePlan.everything(in: snapshots)
         if snapshots.contains(where: \.isOfProgram), !steps.contains(where: \.snapshot.isOfProgram) {
             let text = "objects, uploaded databases and tables are not restored as files"
-            emit(.note(NoteReport(isWarning: false, text: text)))
+            emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
         }
         // Where snapshots overlap, the newest sets a folder's attributes: last if it replaces, and first if it does not.
         for index in overwrite ? steps.indices.reversed() : Array(steps.indices) {
