@@ -20,7 +20,7 @@ package final class BucketBatch: BlobBatch {
             guard var content = object.take() else { throw .committedBefore }
             let start = Int(offset)
             if start > 0 { content.reserveCapacity(Self.usualSize) }
-            content += repeatElement(0, count: max(0, start - content.count))
+            content += [UInt8](repeating: 0, count: max(0, start - content.count))
             content.replaceSubrange(start..<min(content.count, start + bytes.count), with: bytes)
             object = content
         }

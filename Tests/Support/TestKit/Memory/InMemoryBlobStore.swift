@@ -107,7 +107,7 @@ package final class InMemoryBlobStore: BlobStore {
                     let range = (Int(hole.lowerBound - offset)..<Int(hole.upperBound - offset)).clamped(
                         to: bytes.indices)
                     state.files[pack]?.writes[offset]?.replaceSubrange(
-                        range, with: repeatElement(0, count: range.count))
+                        range, with: [UInt8](repeating: 0, count: range.count))
                     if range == bytes.indices { state.files[pack]?.writes[offset] = nil }
                 }
             }

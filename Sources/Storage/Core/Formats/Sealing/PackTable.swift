@@ -74,7 +74,7 @@ package struct PackTable: Sendable, Equatable {
         let body = try keys.seal(encoded, associatedData: Self.context(pack))
         let used = body.count + Self.footerCount
         var writer = WireWriter(capacity: BlobPlace.aligned(used))
-        writer.put(raw: repeatElement(0, count: BlobPlace.aligned(used) - used))
+        writer.put(raw: [UInt8](repeating: 0, count: BlobPlace.aligned(used) - used))
         writer.put(raw: body)
         writer.put(body.count, as: UInt32.self)
         writer.put(raw: Self.mark)

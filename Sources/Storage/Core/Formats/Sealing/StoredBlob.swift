@@ -47,7 +47,7 @@ package enum StoredBlob {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(block + size(forSealed: sealed.withRawBytes { $0.count }))
         let start = bytes.withUnsafeBufferPointer { -Int(bitPattern: $0.baseAddress) & (block - 1) }
-        bytes += repeatElement(0, count: start)
+        bytes += [UInt8](repeating: 0, count: start)
         bytes += header.bytes
         try keys.seal(sealed, appendingTo: &bytes, associatedData: chunk.value.bytes + terms.ownershipKey.encoded.bytes)
 
