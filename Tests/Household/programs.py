@@ -220,6 +220,9 @@ class Tests(Programs):
         self.sudo("quloud backup till.db")
         expect(self.call("getDatabase", read, "till.db").body == uploaded, "the token still opens the upload")
         expect(len(self.json(f"quloud database versions {local}")) == 1, "the path names the local database")
+        self.garden.sudo("quloud database versions till.db", 2).says("matches 2 databases")
+        append = self.token("till-backup", "--database till.db --append")
+        self.call("backUpDatabase", append, "till.db", status=400)
 
     def objects_have_versions_and_leave_the_status_green(self):
         name, large = "plan für 2030.txt", os.urandom(8 * MIB)

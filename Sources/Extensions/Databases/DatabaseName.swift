@@ -29,14 +29,13 @@ struct DatabaseName: Sendable {
 
     private func isEnd(of path: SystemPath) -> Bool { path.ends(with: [UInt8(ascii: "/")] + typed.bytes) }
 
+    private func isGivenName(of version: DatabaseVersion) -> Bool {
+        version.snapshot.isOfUpload ? isEnd(of: version.path) : version.snapshot.notes.set == typed.exactText
+    }
+
     /// The versions of the one that is meant, out of all that fit.
     func choice(of fitting: [DatabaseVersion]) throws(Failure) -> [DatabaseVersion] {
-        // An upload gets only a free name, and keeps it: its tokens must not open a database that is added later.
-        let upload = Array(Snapshot.uploadsFolder.utf8) + typed.bytes
-        let meanings: [(DatabaseVersion) -> Bool] = [
-            { $0.path == upload }, { $0.path == path }, { $0.snapshot.notes.set == typed.exactText },
-            { isEnd(of: $0.path) },
-        ]
+        let meanings: [(DatabaseVersion) -> Bool] = [{ $0.path == path }, isGivenName, { isEnd(of: $0.path) }]
         for isMeant in meanings {
             let meant = fitting.filter(isMeant)
             let paths = Set(meant.map(\.path)).sorted { $0.lexicographicallyPrecedes($1) }

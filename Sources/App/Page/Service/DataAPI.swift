@@ -48,7 +48,8 @@ struct DataAPI: Sendable {
         case .proveEvent(let text):
             guard let number = UInt64(text) else { throw Failure(.usage, "the event's number must be a whole number") }
             return .json(try await perform(LogProveRequest(log: route.subject, number: number)))
-        case .backUpDatabase: return .json(Stored(try await perform(DatabaseBackupRequest(database))))
+        case .backUpDatabase:
+            return .json(Stored(try await perform(DatabaseBackupRequest(database, from: databaseFolder))))
         case .listVersions: return .json(try await perform(DatabaseVersionsRequest(database, from: databaseFolder)))
         case .putDatabase: return .json(try await putDatabase(), status: 201)
         case .getDatabase: return try await getDatabase()

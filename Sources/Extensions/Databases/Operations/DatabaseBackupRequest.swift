@@ -9,12 +9,16 @@ package struct DatabaseBackupRequest: Operation {
 
     /// As for `quloud database versions`.
     package var database: RawText
+    /// Where relative paths start. Absolute.
+    package var directory: RawText
 
-    package init(_ database: RawText) { self.database = database }
+    package init(_ database: RawText, from directory: RawText) {
+        (self.database, self.directory) = (database, directory)
+    }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> BackupReport {
         let owner = try node.owner()
-        let versions = try await DatabaseService(owner).versions(of: DatabaseName(database, from: "/"))
+        let versions = try await DatabaseService(owner).versions(of: DatabaseName(database, from: directory))
         let newest = versions[versions.count - 1]
         guard !newest.snapshot.isOfUpload else {
             throw Failure(.usage, "this database is not on the node's machine", hint: "PUT its content instead")
