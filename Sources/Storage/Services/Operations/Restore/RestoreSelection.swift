@@ -23,7 +23,10 @@ package struct RestoreSelection: Codable, Sendable, Equatable {
         let (filter, snapshot) = (try filter(), choice.snapshot)
         let named = Set(choice.paths.isEmpty ? snapshot.roots : choice.paths)
         var count = 0
-        for top in named.sorted() where !named.contains(where: { $0 != top && $0.contains(top) }) {
+        // A folder sorts right before its contents.
+        var walked: TreePath?
+        for top in named.sorted() where walked?.contains(top) != true {
+            walked = top
             var page = top == .base ? [] : [try await browser.entry(at: top, in: snapshot)].compactMap(\.self)
             var last: TreePath?
             repeat {
