@@ -17,11 +17,14 @@ package struct ScrubRequest: Operation {
         do {
             if let strangers = try node.roles.strangerStore() { try await scrub(strangers, into: &report) }
         } catch {
+            try Task.checkCancellation()
             // Reading the members' store may have taken hours, so its result must not be lost.
             let checked = Wording.count(members.chunks, "chunk")
             let text = "checked \(checked) of members: \(Wording.number(members.totalDamaged)) damaged or missing"
             emit(.note(NoteReport(isWarning: true, text: text)))
-            throw error
+            guard members.totalDamaged > 0 else { throw error }
+            let failure = Failure(explaining: error)
+            throw Failure(.loss, failure.message, hint: failure.hint)
         }
         return report
     }
