@@ -8,7 +8,8 @@ package enum TotalRule {
     private static let convincingRows = 10
     private static let labels = Set(
         [
-            "total", "totals", "grand total", "sum", "summe", "gesamt", "gesamtsumme", "gesamtbetrag", "subtotal",
+            "total", "totals", "grand total", "sum", "summe", "gesamt", "gesamtsumme", "gesamtbetrag", "endsumme",
+            "endbetrag", "jahressumme", "monatssumme", "zwischensumme", "subtotal",
             "totaal", "totale", "totalt",
             "summa", "suma", "razem", "celkem", "итого", "合計", "合计", "합계",
         ].map(\.folded))
