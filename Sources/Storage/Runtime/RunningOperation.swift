@@ -23,9 +23,22 @@ package struct RunningOperation: Codable, Sendable, Equatable {
         self.canPause = canPause
     }
 
+    /// For operations that can take long, and whose name is not the manual's word.
+    private static let nouns = [
+        "heal": "repair", "recover": "recovery", "rotate": "key rotation", "compare": "comparison",
+        "filtered-restore": "restore", "undoable-restore": "restore", "restore-changes": "restore preview",
+        "find": "search", "ask-vault": "search", "index-vault": "indexing", "read": "download",
+        "list": "listing", "folder": "listing", "look": "listing", "contents": "listing",
+        "import-snapshot": "import", "verify-custody": "custody check", "run-job": "job", "rerun-job": "job",
+        "put-object": "object upload", "put-database": "database upload", "put-table": "table upload",
+        "query-table": "table query", "await-guest": "wait for a new member",
+        "logQuery": "log query", "logProve": "log proof", "logTrim": "log trim", "logSend": "log upload",
+        "logAppend": "log append", "logVerify": "log check", "notifyTest": "test notification",
+    ]
+
     /// "backup of photos"
     package var title: String {
-        let shown = name == "heal" ? "repair" : name
+        let shown = Self.nouns[name] ?? String(name.map { $0 == "-" ? " " : $0 })
         return subject.isEmpty ? shown : "\(shown) of \(subject)"
     }
 }

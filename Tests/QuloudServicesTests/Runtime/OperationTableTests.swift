@@ -27,6 +27,11 @@ import Testing
         return task
     }
 
+    @Test(arguments: [("heal", "repair"), ("restore-changes", "restore preview"), ("database-drill", "database drill")])
+    func titlesHaveTheManualsWords(name: String, title: String) {
+        #expect(RunningOperation(name, from: .page, canPause: false).title == title)
+    }
+
     @Test func aPausedOperationStaysListedAndRunsAgain() async throws {
         let task = try await begin(canPause: true)
         #expect(try await table.pause(1).isPaused)
