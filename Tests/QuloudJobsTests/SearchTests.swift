@@ -37,6 +37,16 @@ import Testing
         }
     }
 
+    @Test(arguments: [(Int64(1059), false), (1060, true), (999, true)])
+    func oldWordsAreErasedAfterTheIntervalOrAClockChange(second: Int64, erases: Bool) async throws {
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            for time in [1000, second] {
+                try await Indexer(index).eraseOldWords(at: Timestamp(seconds: time), atMostEvery: .seconds(60))
+            }
+            #expect(try await index.setting(.erasedAt) == "\(erases ? second : 1000)000")
+        }
+    }
+
     @Test func everyFileIsIndexedOrNamed() async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
             let fetched = try await Indexer(index).fetch(Self.papers, for: [])

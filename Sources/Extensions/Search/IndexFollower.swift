@@ -51,7 +51,7 @@ struct IndexFollower {
     private func updateUnlessPaused(_ vault: String) async throws -> Bool {
         try await withThrowingTaskGroup(of: Bool.self) { [node, owner] group in
             group.addTask {
-                _ = try await node.perform(UpdateIndexRequest(vault)) { _ in }
+                _ = try await node.perform(UpdateIndexRequest(vault, isAutomatic: true)) { _ in }
                 return true
             }
             group.addTask {

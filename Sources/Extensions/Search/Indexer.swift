@@ -108,6 +108,16 @@ package struct Indexer: Sendable {
         }
     }
 
+    /// Overwrites the words of deleted and edited files. That rewrites all keywords, so it can be spaced out.
+    package func eraseOldWords(at now: Timestamp, atMostEvery interval: Duration) async throws {
+        if let last = try await index.setting(.erasedAt).flatMap({ Int64($0) }) {
+            let age = now.since(Timestamp(milliseconds: last))
+            if age >= .zero, age < interval { return }
+        }
+        try await index.erase { _ in false }
+        try await index.set(.erasedAt, to: String(now.milliseconds))
+    }
+
     /// Gives every passage its vectors.
     package func embed(with embedder: any Embedder, progress: (_ done: Int, _ total: Int) -> Void = { _, _ in })
         async throws

@@ -6,13 +6,16 @@ package struct UpdateIndexRequest: Operation {
     package static let fabricNeed = FabricNeed.ifIncomplete
 
     private let vault: String
+    private let isAutomatic: Bool
 
-    package init(_ vault: String) { self.vault = vault }
+    package init(_ vault: String, isAutomatic: Bool = false) { (self.vault, self.isAutomatic) = (vault, isAutomatic) }
 
     package var canPause: Bool { true }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> TextIndexReport {
-        let search = try node.extensions.required(SearchExtension.self).search(vault)
+        var search = try node.extensions.required(SearchExtension.self).search(vault)
+        // A mail folder loses files with almost every backup.
+        if isAutomatic { search.erasureInterval = .seconds(86_400) }
         return try await search.index(fetch: { try await $0.run(in: node, emit: emit) })
     }
 }

@@ -19,6 +19,8 @@ package struct VaultSearch: Sendable {
     private let owner: String?
     private let indexes: any TextIndexes
     private let tools: Tools
+    /// The least time between two updates that erase old words.
+    var erasureInterval = Duration.zero
 
     private static let passagesMax = 8
 
@@ -44,6 +46,8 @@ package struct VaultSearch: Sendable {
             let report = try await indexes.open(step.index).closing { index -> TextIndexReport? in
                 if let documents = tools.documents { try await Indexer(index).convert(with: documents) }
                 guard step.isComplete else { return nil }
+                let now = Timestamp(milliseconds: step.fetchedAt)
+                try await Indexer(index).eraseOldWords(at: now, atMostEvery: erasureInterval)
                 try await index.set(.backedUpAt, to: step.backedUpAt.map(String.init) ?? "")
                 try await index.set(.indexedAt, to: String(step.fetchedAt))
                 if let embedder = try await tools.embedder() {

@@ -72,6 +72,8 @@ package enum IndexSetting: String, Sendable {
     case snapshots
     case backedUpAt = "backed up at"
     case indexedAt = "indexed at"
+    /// When the words of deleted and edited files were last overwritten.
+    case erasedAt = "erased at"
 }
 
 /// The texts of one vault in the clear, to be searched on this machine. One call, one durable transaction.

@@ -54,11 +54,9 @@ package actor SQLiteTextIndex: TextIndex {
     }
 
     package func put(_ files: [IndexedFile]) throws(CatalogError) {
-        let removes = files.contains { if case .removed = $0.content { true } else { false } }
         try using { database in
             try database.transaction { () throws(DatabaseError) in
                 for file in files { try Self.put(file, in: database) }
-                if removes { try Self.dropDeletedWords(in: database) }
             }
         }
     }
@@ -73,15 +71,10 @@ package actor SQLiteTextIndex: TextIndex {
                 for (number, _) in affected {
                     try database.run("DELETE FROM history WHERE number = ?", .integer(number))
                 }
-                // Also when no file matched: release 0.3 left the words of removed files behind.
-                try Self.dropDeletedWords(in: database)
+                // FTS5 only marks deleted words until it merges its segments.
+                try database.run("INSERT INTO words (words) VALUES ('optimize')")
             }
         }
-    }
-
-    /// FTS5 only marks deleted words until it merges its segments.
-    private static func dropDeletedWords(in database: Database) throws(DatabaseError) {
-        try database.run("INSERT INTO words (words) VALUES ('optimize')")
     }
 
     private static func put(_ file: IndexedFile, in database: Database) throws(DatabaseError) {
