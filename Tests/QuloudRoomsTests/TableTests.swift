@@ -46,7 +46,10 @@ extension Village {
     @Test func theMostCategoriesOfUnevenSizesAreKeptApart() async throws {
         try await Village.with { village in
             let most = TableShape.categoriesMax
-            let rows = (0..<16_000).map { (category: UInt16($0 < most ? $0 : $0 % 7 * 100), amount: $0 * $0 - 99) }
+            let rows = (0..<16_000).map { (row: Int) -> (category: UInt16, amount: Int) in
+                let category: Int = row < most ? row : row % 7 * 100
+                return (UInt16(category), row * row - 99)
+            }
             try await village.put(PlainTable(rows))
             let wanted: Set = [0, 17, 599, 600, most - 1]
             let amounts = rows.filter { wanted.contains(Int($0.category)) }.map(\.amount)

@@ -127,12 +127,13 @@ import Testing
     private func indexCosts(chunks: UInt64) async throws -> [String: UInt32] {
         try await withTemporaryFolder { folder in
             let index = try await SQLiteChunkIndex.open(at: folder + "/index.sqlite")
-            let holdings = (0..<chunks).map { number in
-                Holding(
+            let holdings: [Holding] = (0..<chunks).map { (number: UInt64) in
+                let group = UInt8(number % 200)
+                return Holding(
                     key: .numbered(number), chunk: id(number), size: 900, storedSize: 1000, sealedTerms: [1],
-                    groupTag: [3, UInt8(number % 200)],
+                    groupTag: [3, group],
                     leaseUntil: Timestamp(seconds: Int64(number)), storedAt: Timestamp(seconds: 10),
-                    state: number % 7 == 0 ? .trashed : .stored)
+                    state: number.isMultiple(of: 7) ? .trashed : .stored)
             }
             try await index.commit(holdings)
             var costs: [String: UInt32] = [:]

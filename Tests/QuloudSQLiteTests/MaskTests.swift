@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudSQLite
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Chunks that stand alike share their rows, also those that an older version stored.

@@ -20,8 +20,10 @@ import Testing
         let nodes: [UInt64] = [5, 6, 7, 8, 9]
         for first in 0..<5 {
             for shift in 1..<5 {
-                let found = (0..<5).map {
-                    (UInt64($0), [nodes[($0 * 2 + first) % 5], nodes[($0 * 2 + first + shift) % 5]])
+                let found = (0..<5).map { (piece: Int) in
+                    let one: Int = (piece * 2 + first) % 5
+                    let other: Int = (one + shift) % 5
+                    return (UInt64(piece), [nodes[one], nodes[other]])
                 }
                 #expect(Set(chosen(Dictionary(uniqueKeysWithValues: found)).values) == Set(nodes), "\(found)")
             }

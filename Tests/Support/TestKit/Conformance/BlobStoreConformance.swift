@@ -100,7 +100,7 @@ package enum BlobStoreConformance: String, ConformanceRule {
     private func checkHoles(_ store: any BlobStore) async throws {
         try await store.put(Self.writes, into: Self.pack, isNew: true)
         var expected = Self.writes
-        if try await store.punch([4096..<20 * 4096], in: Self.pack) {
+        if try await store.punch([4096..<81_920], in: Self.pack) {
             expected[1].bytes = Array(repeating: 0, count: 70_000)
         }
         try await requireStored(expected, in: store)
