@@ -10,7 +10,7 @@ quloud_build_packages=(
 quloud_run_packages=(nats-server python3 fuse3)
 # What fetching from PyPI needs, what searches the models of the protocol, a file system that knows less than
 # others, what patterns are compared with, and a browser for the page.
-quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs git patch dbus avahi-daemon avahi-utils iproute2 chromium)
+quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs e2fsprogs git patch dbus avahi-daemon avahi-utils iproute2 chromium)
 # Kinds of mounts that a backup may cross.
 quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 # Programs that read what dump writes, and a file system to restore onto.
@@ -20,7 +20,7 @@ quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3 strac
 # Lines with a delay.
 quloud_test_packages+=(vde-switch vde-wirefilter)
 # Sources and mail: programs without a service. PostgreSQL's server is only unpacked, and needs the libraries.
-quloud_test_packages+=(mariadb-server-core mariadb-client postgresql-client libxslt1.1 python3-aiosmtpd openssl acl)
+quloud_test_packages+=(mariadb-server-core mariadb-client postgresql-client libxslt1.1 libicu-dev python3-aiosmtpd openssl acl)
 # Questions and jobs: the sandbox, PDFs, a software TPM with its certificate authority, and a check of JSON schemas.
 quloud_job_packages=(python3-pip ca-certificates bubblewrap poppler-utils swtpm swtpm-tools tpm2-tools python3-jsonschema)
 # The converter for other documents.
