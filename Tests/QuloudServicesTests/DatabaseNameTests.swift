@@ -9,6 +9,7 @@ import Testing
     private func version(_ path: String, set: String = "") throws -> DatabaseVersion {
         var snapshot = Sample.snapshot(1, at: 1)
         snapshot.notes.set = set
+        if path.hasPrefix(Snapshot.uploadsFolder) { snapshot.notes.tags = [Snapshot.uploadTag] }
         let base = snapshot.base
         let inside = try #require(TreePath(Array(path.utf8.dropFirst())))
         return DatabaseVersion(
@@ -35,6 +36,21 @@ import Testing
     ])
     func aPathItsEndOrASet(typed: String, path: String, versions: Int) throws {
         #expect(try choose(typed) == Array(repeating: path, count: versions))
+    }
+
+    @Test(
+        arguments: [
+            ("/home", "till.db", nil), ("/home", "shop", nil), ("/home", "alone.db", "/quloud-databases/alone.db"),
+            ("/srv", "till.db", "/srv/till.db"), ("/home", "top.db", nil),
+            ("/quloud-databases/", "till.db", "/quloud-databases/till.db"),
+            ("/quloud-databases/", "shop", "/quloud-databases/shop"), ("/quloud-databases/", "top.db", "/top.db"),
+        ] as [(String, String, String?)])
+    func aNamesakeIsChosenOnlyByItsFolder(folder: String, typed: String, path: String?) throws {
+        let uploads = try ["till.db", "shop", "alone.db"].map { try version(Snapshot.uploadsFolder + $0) }
+        let local = try [version("/srv/till.db", set: "shop"), version("/top.db"), version("/srv/top.db")]
+        let name = DatabaseName(RawText(typed), from: RawText(folder))
+        let chosen = try? name.choice(of: (uploads + local).filter(name.fits))
+        #expect(chosen?.map { String(decoding: $0.path, as: UTF8.self) } == path.map { [$0] })
     }
 
     @Test(arguments: ["mail", "ate.db", "none"]) func whatIsNotClearIsSaid(typed: String) {

@@ -15,12 +15,16 @@ struct DatabaseVersion: Sendable {
 struct DatabaseName: Sendable {
     private let typed: RawText
     private let path: SystemPath
+    /// The API looks for a name among the uploads, and then in `/`.
+    private let secondPath: SystemPath?
 
     /// - Parameter directory: where relative paths start: absolute.
     init(_ typed: RawText, from directory: RawText) {
         self.typed = typed
         let isAbsolute = typed.bytes.first == UInt8(ascii: "/")
         path = .normalised(isAbsolute ? typed.bytes : directory.bytes + [UInt8(ascii: "/")] + typed.bytes)
+        let isFromUploads = directory.bytes.elementsEqual(Snapshot.uploadsFolder.utf8)
+        secondPath = isFromUploads ? .normalised([UInt8(ascii: "/")] + typed.bytes) : nil
     }
 
     func fits(_ version: DatabaseVersion) -> Bool {
@@ -29,13 +33,14 @@ struct DatabaseName: Sendable {
 
     private func isEnd(of path: SystemPath) -> Bool { path.ends(with: [UInt8(ascii: "/")] + typed.bytes) }
 
-    private func isGivenName(of version: DatabaseVersion) -> Bool {
-        version.snapshot.isOfUpload ? isEnd(of: version.path) : version.snapshot.notes.set == typed.exactText
-    }
-
     /// The versions of the one that is meant, out of all that fit.
     func choice(of fitting: [DatabaseVersion]) throws(Failure) -> [DatabaseVersion] {
-        let meanings: [(DatabaseVersion) -> Bool] = [{ $0.path == path }, isGivenName, { isEnd(of: $0.path) }]
+        // An upload neither hides a namesake nor yields to one.
+        let hasUpload = fitting.contains { $0.snapshot.isOfUpload }
+        let meanings: [(DatabaseVersion) -> Bool] = [
+            { $0.path == path }, { $0.path == secondPath }, { hasUpload || $0.snapshot.notes.set == typed.exactText },
+            { isEnd(of: $0.path) },
+        ]
         for isMeant in meanings {
             let meant = fitting.filter(isMeant)
             let paths = Set(meant.map(\.path)).sorted { $0.lexicographicallyPrecedes($1) }
