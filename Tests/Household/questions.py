@@ -5,6 +5,8 @@ import select
 import shlex
 import shutil
 import socket
+import sqlite3
+from contextlib import closing
 from pathlib import PurePath
 
 import loopback
@@ -237,6 +239,23 @@ class Tests(Questions):
         self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
         self.owner.sudo("quloud vault index papers")
         eventually("no file has the word", lambda: not files_with(self.owner, "timbuktu"))
+
+    def the_service_erases_old_words_a_day_later_without_another_backup(self):
+        self.owner.write("~/extra/code.txt", "zzqsamarkand")
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+        self.owner.sudo("quloud vault index papers")
+        before, = self.owner.json("quloud vault ask papers tax")
+        self.owner.path("~/extra/code.txt").unlink()
+        self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
+        eventually("the index has the new backup",
+                   lambda: self.owner.json("quloud vault ask papers tax")[0]["indexedAt"] > before["indexedAt"])
+        self.owner.stop()
+        for path in self.owner.path("/var/lib/quloud").glob("texts-*.sqlite"):
+            with closing(sqlite3.connect(path)) as index, index:
+                index.execute("UPDATE settings SET value = value - 86400000 WHERE name = 'erased at'")
+        expect(files_with(self.owner, "samarkand"), "the erasure was put off")
+        readme.start(self.owner)
+        eventually("no file has the word", lambda: not files_with(self.owner, "samarkand"))
 
     def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
         self.owner.stop()

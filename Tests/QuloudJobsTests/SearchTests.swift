@@ -47,6 +47,17 @@ import Testing
         }
     }
 
+    @Test(
+        arguments: [(1000, 2000, nil), (1500, 2000, 85_400), (1500, 90_000, 0), (1500, 999, 0)] as [(Int, Int64, Int?)])
+    func aPostponedErasureIsDueADayAfterTheLast(updated: Int, now: Int64, delay: Int?) async throws {
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            try await Indexer(index).eraseOldWords(at: Timestamp(seconds: 1000), atMostEvery: .zero)
+            try await index.set(.indexedAt, to: "\(updated)000")
+            let found = try await Indexer(index).erasureDelay(at: Timestamp(seconds: now))
+            #expect(found == delay.map { Duration.seconds($0) })
+        }
+    }
+
     @Test func everyFileIsIndexedOrNamed() async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
             let fetched = try await Indexer(index).fetch(Self.papers, for: [])

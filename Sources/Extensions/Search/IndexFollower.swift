@@ -13,6 +13,8 @@ struct IndexFollower {
     var followed: [String: String] = [:]
     /// The uptimes at which failed vaults are tried again.
     var retries: [String: Duration] = [:]
+    /// The uptimes at which old words are erased, where an update has put that off.
+    var erasures: [String: Duration] = [:]
 
     private static let interval = Duration.seconds(20)
     private static let retryDelay = Duration.seconds(1800)
@@ -25,6 +27,7 @@ struct IndexFollower {
             for vault in Set(ring.epochs.map(\.name)).sorted() where retries[vault] ?? .zero <= time.uptime {
                 do {
                     try await follow(vault)
+                    try await eraseIfDue(vault)
                 } catch {
                     guard !Task.isCancelled else { return }
                     retries[vault] = time.uptime + Self.retryDelay
@@ -36,7 +39,7 @@ struct IndexFollower {
     }
 
     private mutating func follow(_ vault: String) async throws {
-        guard let name = try await indexes.names(of: vault).first(where: { $0.owner == nil }),
+        guard let name = try await indexName(of: vault),
             let files = try await BrowsedVault(own: vault, of: owner.context, in: owner.browser)?.newest,
             followed[vault] != files.fingerprint
         else { return }
@@ -44,7 +47,27 @@ struct IndexFollower {
         if indexed != files.fingerprint {
             guard try await updateUnlessPaused(vault) else { return }
         }
+        let time = owner.context.time
+        let delay = try await indexes.open(name).closing { try await Indexer($0).erasureDelay(at: time.now) }
+        erasures[vault] = delay.map { time.uptime + $0 }
         followed[vault] = files.fingerprint
+    }
+
+    private mutating func eraseIfDue(_ vault: String) async throws {
+        let time = owner.context.time
+        guard let due = erasures[vault], due <= time.uptime, await !owner.background.isHeld() else { return }
+        if let name = try await indexName(of: vault) {
+            try await indexes.exclusively(willWait: {}) { [indexes] in
+                try await indexes.open(name).closing {
+                    try await Indexer($0).eraseOldWords(at: time.now, atMostEvery: .zero)
+                }
+            }
+        }
+        erasures[vault] = nil
+    }
+
+    private func indexName(of vault: String) async throws -> IndexName? {
+        try await indexes.names(of: vault).first { $0.owner == nil }
     }
 
     /// False if background work was paused meanwhile.

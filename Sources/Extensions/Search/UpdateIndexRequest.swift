@@ -14,8 +14,7 @@ package struct UpdateIndexRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> TextIndexReport {
         var search = try node.extensions.required(SearchExtension.self).search(vault)
-        // A mail folder loses files with almost every backup.
-        if isAutomatic { search.erasureInterval = .seconds(86_400) }
+        if isAutomatic { search.erasureInterval = Indexer.erasureInterval }
         return try await search.index(fetch: { try await $0.run(in: node, emit: emit) })
     }
 }
