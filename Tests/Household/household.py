@@ -65,7 +65,7 @@ STORIES = {
     "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
     "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
-    "jobs-host-off": jobs.host_off,
+    "jobs-host-off": jobs.host_off, "broker-crash": outages.broker_crash,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
     "previous-links": versions.previous_links,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
@@ -75,7 +75,7 @@ SHORT_FORM = [
     "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
-    "restore-helper", "one-port",
+    "restore-helper", "one-port", "broker-crash",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -1,6 +1,8 @@
 """Links, lines and the broker host fail in silence, as they do behind a router."""
 
+import os
 import shlex
+import signal
 import time
 from concurrent.futures import ThreadPoolExecutor
 from itertools import combinations
@@ -100,6 +102,25 @@ def poor_line(internet):
     yield a_restore_moves_to_the_relay_when_its_link_is_cut
     yield a_restore_outlasts_an_outage_of_its_holder
     yield a_slow_link_is_not_mistaken_for_a_dead_one
+
+
+def broker_crash(internet):
+    """The host neither owns nor holds, so no work of its own shows it what the server has lost."""
+    hub = peers.found(internet)
+    hub.sudo("quloud config set owner.enabled false")
+    garden = add_member(hub, "garden", 1)
+    add_member(hub, "attic", 1)
+    garden.sudo("quloud config set links.enabled false")
+    garden.sudo("quloud config set fabric.patience 2m")
+
+    def the_relay_works_again_after_its_server_is_killed():
+        back_up(garden, MB)
+        os.kill(int(hub.path("/var/lib/quloud/broker/broker.pid").read_text()), signal.SIGKILL)
+        with relaying(hub):
+            films = back_up(garden)
+        films.restore()
+
+    yield the_relay_works_again_after_its_server_is_killed
 
 
 def read_through_a_mount(films):

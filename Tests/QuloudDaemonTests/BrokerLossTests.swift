@@ -22,13 +22,15 @@ import Testing
                 SeededEntropy(seed: 3).bytes(24 << 20), to: Array("\(source)/large".utf8), permissions: 0o644)
             let killed = Atomic(false)
             let broker = try #require(fleet.brokerProcess)
+            let store = fleet.hub.node.dataDirectory + "/broker/server/store"
+            try #require(access(store, F_OK) == 0)
             let backup = try await fleet.perform(BackupRequest(paths: [RawText(source)]), owner) { event in
                 guard case .progress(let progress) = event, progress.replicasConfirmed > 0,
                     killed.compareExchange(expected: false, desired: true, ordering: .relaxed).exchanged
                 else { return }
                 // Stopped first: nothing is to be removed under the next broker.
                 kill(broker, SIGSTOP)
-                removeTree(Array((fleet.hub.node.dataDirectory + "/broker/jetstream").utf8))
+                removeTree(Array(store.utf8))
                 kill(broker, SIGKILL)
             }
             let wasKilled = killed.load(ordering: .relaxed)
