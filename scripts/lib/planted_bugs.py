@@ -15,7 +15,9 @@ from variant import Build, NotBuiltError
 ROOT = Path(__file__).resolve().parents[2]
 BUNDLE, SIMULATOR = "quloudPackageTests.xctest", "quloud-simulate"
 # A bug that makes a test wait for ever is not caught for the reason that its patch names.
-TIME_LIMIT = "900"
+TIME_LIMIT = 900
+# For all checks together, without a bug.
+BASELINE_TIME_LIMIT = 3600
 
 
 @dataclass(frozen=True)
@@ -36,18 +38,18 @@ class Bug:
         return self.script == "scripts/simulate"
 
 
-def execute(command: list[str]) -> tuple[int, str]:
+def execute(command: list[str], seconds: int = TIME_LIMIT) -> tuple[int, str]:
     with tempfile.TemporaryFile("w+", errors="replace") as output:
-        status = subprocess.run(["timeout", TIME_LIMIT, *command], stdin=subprocess.DEVNULL, stdout=output,
+        status = subprocess.run(["timeout", str(seconds), *command], stdin=subprocess.DEVNULL, stdout=output,
                                 stderr=subprocess.STDOUT, cwd=ROOT, check=False).returncode
         output.seek(0)
         return status, output.read()
 
 
-def test(folder: Path, names: list[str]) -> tuple[int, str]:
+def test(folder: Path, names: list[str], seconds: int = TIME_LIMIT) -> tuple[int, str]:
     filters = [word for name in names for word in ("--filter", name)]
     runner = str(ROOT / "scripts/lib/run-tests.py")
-    return execute([sys.executable, runner, str(folder / BUNDLE), "--testing-library", "swift-testing", *filters])
+    return execute([sys.executable, runner, str(folder / BUNDLE), "--testing-library", "swift-testing", *filters], seconds)
 
 
 def plant(bug: Bug, build: Build) -> tuple[bool, str]:
@@ -83,7 +85,7 @@ def main() -> int:
     build = Build(Path(sys.argv[1]))
     names = sorted({name for bug in bugs if not bug.is_simulated for name in bug.arguments})
     if names:
-        status, output = test(build.folder, names)
+        status, output = test(build.folder, names, BASELINE_TIME_LIMIT)
         print("Without a planted bug:", output if status else output.splitlines()[-1], flush=True)
         if status != 0:
             return 1
