@@ -196,6 +196,30 @@ struct FabricBrokerTests {
     }
 
     @Test(arguments: NATSServers.all)
+    func aChunkThatWasLostAndSentAgainIsFreed(_ binary: String) async throws {
+        let bench = try await FabricBench(binary)
+        let (owner, jetStream) = (bench.owner, bench.owner.link.jetStream)
+        try await owner.open(.numbered(1))
+        // The pause after a delivery usually outlasts the rest of a round.
+        for _ in 0..<5 {
+            let (bytes, id) = Self.chunk()
+            try await owner.publish(bytes, as: id, in: .numbered(1))
+            while try await jetStream.consumerInfo("QULOUD_DATA", FabricConsumers.freeing(owner.member).name).ackPending
+                == 0
+            {}
+            try await jetStream.purge("QULOUD_DATA", filter: FabricSubjects.data(of: owner.member))
+            try await owner.publish(bytes, as: id, in: .numbered(1))
+            await owner.free([id], in: .numbered(1))
+            let time = TestTime()
+            while try await owner.has(id, in: .numbered(1)) {
+                try #require(time.uptime < .seconds(60), "the chunk stays")
+                try await TestTime.pause(for: .milliseconds(20))
+            }
+        }
+        await bench.close()
+    }
+
+    @Test(arguments: NATSServers.all)
     func foreignBytesAreReplaced(_ binary: String) async throws {
         let bench = try await FabricBench(binary)
         try await bench.owner.open(.numbered(1))

@@ -13,16 +13,29 @@ final class FreeingQueue: Sendable {
     private struct State {
         var open: Set<MailboxID> = []
         var tokens: [Place: String] = [:]
-        /// Freed before their messages came.
-        var wanted: Set<Place> = []
+        /// Freed lately, with their turn. Their messages may yet come, even after a token was used: that of a
+        /// message which the broker has lost does not free the one that was sent again.
+        var freed: [Place: Int] = [:]
+        var turn = 0
         /// Published, as far as we know, and neither delivered nor, once freed, removed.
         var undelivered: Set<Place> = []
         var lastSequence: UInt64 = 0
         var reader: Task<Void, Never>?
+
+        mutating func noteFreed(_ place: Place) {
+            turn += 1
+            freed[place] = turn
+            guard freed.count >= FreeingQueue.freedMax else { return }
+            let oldest = turn - FreeingQueue.freedMax / 2
+            freed = freed.filter { $0.value > oldest }
+        }
     }
 
     /// Chunks whose messages may be waited for; more are left to the stream's maximum age.
     private static let awaitedMax = 50_000
+
+    /// The older half is forgotten when there are so many, and left to the closing of its mailbox.
+    private static let freedMax = 20_000
 
     /// Chunks known to lie at the broker. Far more than are ever in flight.
     private static let tokensMax = 100_000
@@ -97,7 +110,7 @@ final class FreeingQueue: Sendable {
     /// A chunk about to be published is wanted again, whatever was freed before.
     func keep(_ place: Place) {
         state.withLock { state in
-            state.wanted.remove(place)
+            state.freed[place] = nil
             if state.tokens[place] == nil, state.undelivered.count < Self.awaitedMax { state.undelivered.insert(place) }
         }
     }
@@ -107,11 +120,8 @@ final class FreeingQueue: Sendable {
         let known = state.withLock { state in
             var known: [(Place, String)] = []
             for place in places {
-                if let token = state.tokens.removeValue(forKey: place) {
-                    known.append((place, token))
-                } else if state.wanted.count < Self.awaitedMax {
-                    state.wanted.insert(place)
-                }
+                state.noteFreed(place)
+                if let token = state.tokens.removeValue(forKey: place) { known.append((place, token)) }
             }
             return known
         }
@@ -127,7 +137,7 @@ final class FreeingQueue: Sendable {
     func close(_ mailbox: MailboxID, isPurged: Bool) async {
         state.withLock { state in
             state.open.remove(mailbox)
-            state.wanted = state.wanted.filter { $0.mailbox != mailbox }
+            state.freed = state.freed.filter { $0.key.mailbox != mailbox }
             if isPurged { state.undelivered = state.undelivered.filter { $0.mailbox != mailbox } }
         }
         let known = state.withLock { state in
@@ -168,7 +178,7 @@ final class FreeingQueue: Sendable {
                 // Counting from the beginning: a new consumer. The old one's subjects could hit other messages.
                 if delivery.consumerSequence <= state.lastSequence { state.tokens = [:] }
                 state.lastSequence = delivery.consumerSequence
-                if state.wanted.remove(place) != nil || !state.open.contains(mailbox) {
+                if state.freed[place] != nil || !state.open.contains(mailbox) {
                     due.append((place, token))
                     continue
                 }
@@ -183,22 +193,8 @@ final class FreeingQueue: Sendable {
         state.withLock { state in for (place, _) in due { state.undelivered.remove(place) } }
     }
 
+    /// After a failure, the next delivery is freed.
     private func remove(_ known: [(Place, String)]) async {
-        try? await forAll(known) { [self] place, token async throws(FabricError) in
-            var current: String? = token
-            while let token = current {
-                guard (try? await link.confirm(token)) == nil else { return }
-                current = replacement(for: place)
-            }
-        }
-    }
-
-    /// After a failure: the token of a delivery that came meanwhile, or nil, and then the next delivery is freed.
-    private func replacement(for place: Place) -> String? {
-        state.withLock { state in
-            if let token = state.tokens.removeValue(forKey: place) { return token }
-            if state.wanted.count < Self.awaitedMax { state.wanted.insert(place) }
-            return nil
-        }
+        try? await forAll(known) { [link] _, token async throws(FabricError) in _ = try? await link.confirm(token) }
     }
 }
