@@ -37,6 +37,19 @@ class Bug:
     def is_simulated(self) -> bool:
         return self.script == "scripts/simulate"
 
+    @property
+    def search(self) -> list[str]:
+        """The simulator's arguments that stop it at the first seed with the bug."""
+        if "--members" in self.arguments:
+            return self.arguments
+        return [*self.arguments, "--jobs", "1", "--until", self.expected]
+
+    def replay(self, seed: str) -> list[str]:
+        if "--members" in self.arguments:
+            return ["--members", "1", seed]
+        mode = ["--green"] if "--green" in self.arguments else []
+        return [*mode, "--seed", seed]
+
 
 def execute(command: list[str], seconds: int = TIME_LIMIT) -> tuple[int, str]:
     with tempfile.TemporaryFile("w+", errors="replace") as output:
@@ -61,7 +74,7 @@ def plant(bug: Bug, build: Build) -> tuple[bool, str]:
         except NotBuiltError as error:
             return False, f"does not build: {error}"
         if bug.is_simulated:
-            status, output = execute([str(folder / SIMULATOR), *bug.arguments, "--jobs", "1", "--until", bug.expected])
+            status, output = execute([str(folder / SIMULATOR), *bug.search])
         else:
             status, output = test(folder, bug.arguments)
     line = next((line.strip() for line in output.splitlines() if re.search(bug.expected, line)), "")
@@ -70,8 +83,7 @@ def plant(bug: Bug, build: Build) -> tuple[bool, str]:
     if not bug.is_simulated:
         return True, line
     seed = re.search(rf"seed (\d+)\W+{bug.expected}", output)
-    mode = ["--green"] if "--green" in bug.arguments else []
-    if not seed or execute([str(build.folder / SIMULATOR), *mode, "--seed", seed[1]])[0] != 0:
+    if not seed or execute([str(build.folder / SIMULATOR), *bug.replay(seed[1])])[0] != 0:
         return False, f"the seed does not pass without the bug: {line}"
     return True, line
 
