@@ -58,6 +58,17 @@ import Testing
         #expect(kept(rule, all) == [1, 2, 4, 5])
     }
 
+    @Test func theLastSnapshotOfAnEmptiedFolderStaysUntilTheLossIsAccepted() {
+        var rule = KeepRule()
+        rule.last = 1
+        // Long after any hold has ended.
+        var all = snapshots([0, 24 * 400])
+        all[1].notes.tags = [ShrinkMark(baseline: all[0], root: 0).tag]
+        #expect(kept(rule, all) == [1, 2])
+        all[1].notes.acceptChanges()
+        #expect(kept(rule, all) == [2])
+    }
+
     @Test func aBackupWithProblemsDoesNotReplaceTheLastWholeOne() {
         var rule = KeepRule()
         rule.last = 1
