@@ -37,6 +37,12 @@ def require_models():
         raise Skipped("QULOUD_TEST_MODELS is not set, so no real model runs")
 
 
+def change_indexes(machine, script):
+    for path in machine.path("/var/lib/quloud").glob("texts-*.sqlite"):
+        with closing(sqlite3.connect(path)) as index:
+            index.executescript(script)
+
+
 def files_with(machine, text):
     return [file for file in machine.path("/var/lib").rglob("*") if file.is_file() and text.encode() in read(file)]
 
@@ -240,7 +246,7 @@ class Tests(Questions):
         self.owner.sudo("quloud vault index papers")
         eventually("no file has the word", lambda: not files_with(self.owner, "timbuktu"))
 
-    def the_service_erases_old_words_a_day_later_without_another_backup(self):
+    def the_service_erases_old_words_a_day_later_even_while_updates_fail(self):
         self.owner.write("~/extra/code.txt", "zzqsamarkand")
         self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
         self.owner.sudo("quloud vault index papers")
@@ -250,12 +256,17 @@ class Tests(Questions):
         eventually("the index has the new backup",
                    lambda: self.owner.json("quloud vault ask papers tax")[0]["indexedAt"] > before["indexedAt"])
         self.owner.stop()
-        for path in self.owner.path("/var/lib/quloud").glob("texts-*.sqlite"):
-            with closing(sqlite3.connect(path)) as index, index:
-                index.execute("UPDATE settings SET value = value - 86400000 WHERE name = 'erased at'")
+        change_indexes(self.owner, """
+            UPDATE settings SET value = value - 86400000 WHERE name = 'erased at';
+            DELETE FROM settings WHERE name = 'snapshots';
+            CREATE TRIGGER fault BEFORE INSERT ON settings WHEN new.name = 'snapshots'
+            BEGIN SELECT RAISE(FAIL, 'a planted fault'); END""")
         expect(files_with(self.owner, "samarkand"), "the erasure was put off")
         readme.start(self.owner)
         eventually("no file has the word", lambda: not files_with(self.owner, "samarkand"))
+        self.owner.stop()
+        change_indexes(self.owner, "DROP TRIGGER fault")
+        readme.start(self.owner)
 
     def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
         self.owner.stop()

@@ -13,21 +13,21 @@ struct IndexFollower {
     var followed: [String: String] = [:]
     /// The uptimes at which failed vaults are tried again.
     var retries: [String: Duration] = [:]
-    /// The uptimes at which old words are erased, where an update has put that off.
-    var erasures: [String: Duration] = [:]
 
     private static let interval = Duration.seconds(20)
     private static let retryDelay = Duration.seconds(1800)
 
     mutating func run() async {
         let time = owner.context.time
+        var eraser = IndexEraser(owner: owner, indexes: indexes)
         while (try? await time.sleep(for: Self.interval)) != nil {
             // The owner role reports a catalog that cannot be read.
             guard await !owner.background.isHeld(), let ring = try? await owner.context.vaults.all() else { continue }
-            for vault in Set(ring.epochs.map(\.name)).sorted() where retries[vault] ?? .zero <= time.uptime {
+            for vault in Set(ring.epochs.map(\.name)).sorted() {
+                await eraser.eraseIfDue(vault)
+                guard retries[vault] ?? .zero <= time.uptime else { continue }
                 do {
-                    try await follow(vault)
-                    try await eraseIfDue(vault)
+                    if try await follow(vault) { eraser.noteUpdate(of: vault) }
                 } catch {
                     guard !Task.isCancelled else { return }
                     retries[vault] = time.uptime + Self.retryDelay
@@ -38,36 +38,18 @@ struct IndexFollower {
         }
     }
 
-    private mutating func follow(_ vault: String) async throws {
-        guard let name = try await indexName(of: vault),
+    /// True if the index has caught up with a new backup.
+    private mutating func follow(_ vault: String) async throws -> Bool {
+        guard let name = try await indexes.ownName(of: vault),
             let files = try await BrowsedVault(own: vault, of: owner.context, in: owner.browser)?.newest,
             followed[vault] != files.fingerprint
-        else { return }
+        else { return false }
         let indexed = try await indexes.open(name).closing { try await $0.setting(.snapshots) }
         if indexed != files.fingerprint {
-            guard try await updateUnlessPaused(vault) else { return }
+            guard try await updateUnlessPaused(vault) else { return false }
         }
-        let time = owner.context.time
-        let delay = try await indexes.open(name).closing { try await Indexer($0).erasureDelay(at: time.now) }
-        erasures[vault] = delay.map { time.uptime + $0 }
         followed[vault] = files.fingerprint
-    }
-
-    private mutating func eraseIfDue(_ vault: String) async throws {
-        let time = owner.context.time
-        guard let due = erasures[vault], due <= time.uptime, await !owner.background.isHeld() else { return }
-        if let name = try await indexName(of: vault) {
-            try await indexes.exclusively(willWait: {}) { [indexes] in
-                try await indexes.open(name).closing {
-                    try await Indexer($0).eraseOldWords(at: time.now, atMostEvery: .zero)
-                }
-            }
-        }
-        erasures[vault] = nil
-    }
-
-    private func indexName(of vault: String) async throws -> IndexName? {
-        try await indexes.names(of: vault).first { $0.owner == nil }
+        return true
     }
 
     /// False if background work was paused meanwhile.
@@ -84,5 +66,11 @@ struct IndexFollower {
             defer { group.cancelAll() }
             return try await group.next() == true
         }
+    }
+}
+
+extension TextIndexes {
+    func ownName(of vault: String) async throws -> IndexName? {
+        try await names(of: vault).first { $0.owner == nil }
     }
 }
