@@ -218,14 +218,14 @@ struct NATSProvider: Sendable {
     var port: UInt16 { get async { await broker?.listeningPort ?? 0 } }
 
     /// Keeps members from filling the store of the node's own broker for the others, until cancelled.
-    /// Also recreates the streams that a restarted server has lost, which members may not do.
     func keepRoom() async {
         guard isOwn else { return }
+        var keeper = StreamKeeper(streams: fabric, log: log)
         while !Task.isCancelled {
             do throws(NATSError) { try await FabricRoom.keep(at: settings, log: log) } catch {}
             try? await Task.sleep(for: .seconds(isClustered ? 10 : 2))
             // `ClusterKeeper` looks after the streams of a cluster.
-            if !isClustered, !Task.isCancelled { try? await prepare() }
+            if !isClustered, !Task.isCancelled { await keeper.restore(at: settings) }
         }
     }
 

@@ -62,10 +62,11 @@ struct StrangerAccounts: OpenBroker {
         try await FabricLink.prepare(await server.settings(in: .strangers), BrokerConfig.Strangers.streams, log: log)
     }
 
-    /// Runs until cancelled. Strangers may not create the streams if the server has lost them.
+    /// Runs until cancelled.
     func keepRoom(log: @escaping FabricLog) async {
+        var keeper = StreamKeeper(streams: BrokerConfig.Strangers.streams, log: log)
         repeat {
-            try? await prepareStreams(log: log)
+            await keeper.restore(at: await server.settings(in: .strangers))
             try? await FabricRoom.keep(at: await server.settings(in: .strangers), log: log)
         } while (try? await Task.sleep(for: .seconds(5))) != nil
         await system.close()
