@@ -27,7 +27,8 @@ import Testing
         #expect(failed.exit == .code(3) && failed.text.contains("holder1 is full"), "\(failed)")
         #expect(failed.text.contains("prune --unfinished"), "\(failed)")
         #expect(failed.text.contains("may not fit"), "\(failed)")
-        #expect(try await owner.run("status", "--json").text.contains("holder_full"))
+        let status = try await owner.run("status", "--json")
+        #expect(status.text.contains("holder_full"), "\(status)")
         #expect(try await holder.run("status", "--json").text.contains("grant_full"))
 
         let locked = try await owner.run("prune", "--unfinished")

@@ -341,14 +341,17 @@ class Tests(Programs):
         expect(not missing, f"the story uses {missing}")
 
     def with_the_host_off_whatever_needs_holders_answers_503(self):
-        self.use("putObject", "unread", body=b"only on the holder")
+        # In a vault with an index, the node could read the object into its cache first.
+        self.sudo("quloud vault create plain")
+        writer, reader = (self.token(f"plain-{right}", f"--vault plain --{right}") for right in ("append", "read"))
+        self.call("putObject", writer, "plain", "unread", body=b"only on the holder")
         self.change_shop("INSERT INTO orders VALUES ('twine')")
         token = self.token("late", "--database late.db --append")
         self.hub.stop()
         with ThreadPoolExecutor(5) as pool:
             requests = [
                 pool.submit(self.use, "putObject", "late", body=b"x", status=503),
-                pool.submit(self.use, "getObject", "unread", status=503),
+                pool.submit(self.call, "getObject", reader, "plain", "unread", status=503),
                 pool.submit(self.use, "backUpDatabase", status=503),
                 pool.submit(self.use, "appendEvents", body={"door": "gate"}, query={"upload": "true"}, status=503),
                 pool.submit(self.call, "putDatabase", token, "late.db", body=self.garden.path(SHOP).read_bytes(),

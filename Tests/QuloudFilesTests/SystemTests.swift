@@ -1,3 +1,4 @@
+import Dispatch
 import Glibc
 import QuloudCore
 import QuloudSystem
@@ -64,14 +65,16 @@ import Testing
         await pool.forEach(100) { index in seen.see(index) }
         #expect(seen.seen.sorted() == Array(0..<100))
         let begun = Tally()
+        // The lanes take turns, so the others start after the failure.
+        let queue = DispatchQueue(label: "turns")
+        let inTurn = BlockingPool(label: "test", width: 4) { job in queue.async { job() } }
         await #expect(throws: Refused(index: 3)) {
-            try await pool.forEach(10_000) { (index) throws(Refused) in
+            try await inTurn.forEach(10_000) { (index) throws(Refused) in
                 begun.see(index)
                 if index == 3 { throw Refused(index: index) }
             }
         }
-        // Those under way may end, but not all the others begin.
-        #expect(begun.seen.count < 10_000)
+        #expect(begun.seen == [0, 1, 2, 3])
         await pool.forEach(0) { _ in }
     }
 
