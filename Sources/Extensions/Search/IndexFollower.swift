@@ -30,6 +30,7 @@ struct IndexFollower {
                     if try await follow(vault) { eraser.noteUpdate(of: vault) }
                 } catch {
                     guard !Task.isCancelled else { return }
+                    eraser.noteUpdate(of: vault)
                     retries[vault] = time.uptime + Self.retryDelay
                     owner.logger.tellFailure(
                         of: "indexing", error, saying: "could not update the index of vault \(vault)")
