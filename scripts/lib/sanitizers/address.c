@@ -6,7 +6,9 @@ const char *__asan_default_options(void) { return "external_symbolizer_path=" QU
 
 const char *__asan_default_suppressions(void) {
     // libswiftCore, reading through a key path of several parts: its buffer for one part's value reaches into the next's.
-    return "interceptor_via_fun:*KeyPathC16_projectReadOnly*\n";
+    return "interceptor_via_fun:*KeyPathC16_projectReadOnly*\n"
+           // Foundation's Process copies 256 bytes of a shorter directory entry. Only tests use that class.
+           "interceptor_via_fun:*findMaximumOpenFromProcSelfFD*\n";
 }
 
 const char *__lsan_default_suppressions(void) {
