@@ -7,7 +7,7 @@ struct StreamKeeper {
     let log: FabricLog
     var hasReported = false
 
-    /// Reports a lasting failure once. The server's supervisor reports a server that is down.
+    /// Reports the first of consecutive failures. The server's supervisor reports a server that is down.
     mutating func restore(at broker: NATSSettings) async {
         do throws(FabricError) {
             try await FabricLink.prepare(broker, streams, log: log)

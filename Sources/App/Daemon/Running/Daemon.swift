@@ -58,7 +58,7 @@ package struct Daemon: Sendable {
         let supervisor = Supervisor(
             ownComponents(runner) + node.components, settings: environment.configuration.value, states: node.states,
             time: SystemTime(), note: logger.noting, willStop: node.operations.release)
-        reloader.supervisor.fulfil(.success(supervisor))
+        reloader.supervisor.fulfil(.success({ [weak supervisor] in supervisor }))
         let failure = await withTaskGroup(of: (any Error)?.self) { group in
             group.addTask {
                 do { try await supervisor.watch() } catch { return error }

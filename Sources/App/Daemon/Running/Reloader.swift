@@ -15,7 +15,8 @@ final class Reloader: Sendable {
         var refused: (settings: Configuration, reason: String)?
     }
 
-    let supervisor = Promise<Supervisor<Configuration>>()
+    /// Returns a weak reference, because the supervisor's components hold this object.
+    let supervisor = Promise<@Sendable () -> Supervisor<Configuration>?>()
     let load: @Sendable () throws -> Configuration
 
     private let node: Node
@@ -47,9 +48,10 @@ final class Reloader: Sendable {
         try await check(new)
         let changed = new.changedKeys(since: running)
         let files = Self.files(of: new)
+        guard let supervisor = try await supervisor.value()() else { throw CancellationError() }
         let restarted: [ComponentName]
         do {
-            restarted = try await supervisor.value().reconfigure(
+            restarted = try await supervisor.reconfigure(
                 new, affecting: Self.alwaysAffected.union(changed.flatMap(\.components)),
                 restarting: Set(renewedFiles(files).flatMap(\.components)).intersection([.broker, .page]))
         } catch {
