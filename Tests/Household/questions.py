@@ -264,6 +264,7 @@ class Tests(Questions):
         expect(files_with(self.owner, "samarkand"), "the erasure was put off")
         readme.start(self.owner)
         eventually("no file has the word", lambda: not files_with(self.owner, "samarkand"))
+        self.owner.sudo("quloud vault index papers", 1).says("a planted fault")
         self.owner.stop()
         change_indexes(self.owner, "DROP TRIGGER fault")
         readme.start(self.owner)

@@ -48,13 +48,38 @@ import Testing
     }
 
     @Test(
-        arguments: [(1000, 2000, nil), (1500, 2000, 85_400), (1500, 90_000, 0), (1500, 999, 0)] as [(Int, Int64, Int?)])
-    func aPostponedErasureIsDueADayAfterTheLast(updated: Int, now: Int64, delay: Int?) async throws {
+        arguments: [(2000, nil, 85_400), (2000, 60, 60), (2000, 86_000, 85_400), (90_000, 60, 0), (999, nil, 0)]
+            as [(Int64, Int?, Int)])
+    func aPostponedErasureIsDueWhenTheDisksWakeOrAfterADay(now: Int64, untilAwake: Int?, delay: Int) async throws {
         try await SQLiteTextIndex.open(at: nil).closing { index in
-            try await Indexer(index).eraseOldWords(at: Timestamp(seconds: 1000), atMostEvery: .zero)
-            try await index.set(.indexedAt, to: "\(updated)000")
-            let found = try await Indexer(index).erasureDelay(at: Timestamp(seconds: now))
-            #expect(found == delay.map { Duration.seconds($0) })
+            let indexer = Indexer(index)
+            _ = try await indexer.fetch(Self.papers, for: [])
+            try await indexer.eraseOldWords(at: Timestamp(seconds: 1000), atMostEvery: .zero)
+            try await index.put([IndexedFile("/a.txt", stamp: "", .removed)])
+            let found = try await indexer.erasureDelay(
+                at: Timestamp(seconds: now), untilAwake: untilAwake.map { .seconds($0) })
+            #expect(found == .seconds(delay))
+        }
+    }
+
+    @Test(
+        arguments: [
+            ("/a.txt", .removed, true), ("/a.txt", .passages(["edited"]), true), ("/a.txt", .document([1]), true),
+            ("/a.txt", .skipped("empty"), true), ("/new.txt", .passages(["new"]), false), ("/binary", .removed, false),
+        ] as [(String, IndexedFile.Content, Bool)])
+    func anUnfinishedUpdateThatRemovesTextMakesAnErasureDue(path: String, content: IndexedFile.Content, isDue: Bool)
+        async throws
+    {
+        try await SQLiteTextIndex.open(at: nil).closing { index in
+            let indexer = Indexer(index)
+            let now = Timestamp(seconds: 1000)
+            _ = try await indexer.fetch(Self.papers, for: [])
+            try await indexer.eraseOldWords(at: now, atMostEvery: .zero)
+            try await index.put([IndexedFile(path, stamp: "", content)])
+            let delay = try await indexer.erasureDelay(at: now)
+            #expect((delay != nil) == isDue)
+            try await indexer.eraseOldWords(at: now, atMostEvery: .zero)
+            #expect(try await indexer.erasureDelay(at: now) == nil)
         }
     }
 

@@ -15,7 +15,6 @@ struct IndexEraser {
     /// By vault. Opening an index to find out would wake the disk.
     var plans: [String: Plan] = [:]
 
-    private static let retryDelay = Duration.seconds(1800)
     private var time: any TimeSource { owner.context.time }
 
     mutating func noteUpdate(of vault: String) {
@@ -31,20 +30,20 @@ struct IndexEraser {
             try await erase(vault)
             plans[vault] = .nothing
         } catch {
-            plans[vault] = .erase(uptime: time.uptime + Self.retryDelay)
+            plans[vault] = .erase(uptime: time.uptime + IndexFollower.retryDelay)
             owner.logger.tellFailure(
                 of: "indexing", error, saying: "could not erase old words from the index of vault \(vault)")
         }
     }
 
-    /// Prefers the daily hour, when the disks are awake anyway.
     private func plan(for vault: String) async throws -> Plan {
         guard let name = try await indexes.ownName(of: vault) else { return .nothing }
         let now = time.now
-        let limit = try await indexes.open(name).closing { try await Indexer($0).erasureDelay(at: now) }
-        guard let limit else { return .nothing }
         let untilHour = owner.context.settings.dailyHour?.time(untilNextAfter: now)
-        return .erase(uptime: time.uptime + min(limit, untilHour ?? limit))
+        let delay = try await indexes.open(name).closing {
+            try await Indexer($0).erasureDelay(at: now, untilAwake: untilHour)
+        }
+        return delay.map { .erase(uptime: time.uptime + $0) } ?? .nothing
     }
 
     private func erase(_ vault: String) async throws {

@@ -15,7 +15,7 @@ struct IndexFollower {
     var retries: [String: Duration] = [:]
 
     private static let interval = Duration.seconds(20)
-    private static let retryDelay = Duration.seconds(1800)
+    static let retryDelay = Duration.seconds(1800)
 
     mutating func run() async {
         let time = owner.context.time

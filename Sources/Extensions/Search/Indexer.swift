@@ -111,14 +111,14 @@ package struct Indexer: Sendable {
     /// For automatic updates, because a mail folder loses files with almost every backup.
     static let erasureInterval = Duration.seconds(86_400)
 
-    /// The time until old words are due to be erased; nil if that has happened since the last update.
-    func erasureDelay(at now: Timestamp) async throws -> Duration? {
+    /// The time until old words are due to be erased; nil if there are none.
+    /// - Parameter untilAwake: the time until the disks wake up anyway, which is preferred if it comes first.
+    func erasureDelay(at now: Timestamp, untilAwake: Duration? = nil) async throws -> Duration? {
         guard let erased = try await index.setting(.erasedAt).flatMap({ Int64($0) }) else { return .zero }
-        guard let updated = try await index.setting(.indexedAt).flatMap({ Int64($0) }), erased < updated else {
-            return nil
-        }
+        guard try await index.setting(.hasOldWords) != nil else { return nil }
         let age = now.since(Timestamp(milliseconds: erased))
-        return age < .zero ? .zero : max(.zero, Self.erasureInterval - age)
+        let limit = age < .zero ? .zero : max(.zero, Self.erasureInterval - age)
+        return min(limit, untilAwake ?? limit)
     }
 
     /// Overwrites the words of deleted and edited files. That rewrites all keywords, so it can be spaced out.

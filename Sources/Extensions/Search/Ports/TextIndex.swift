@@ -74,6 +74,8 @@ package enum IndexSetting: String, Sendable {
     case indexedAt = "indexed at"
     /// When the words of deleted and edited files were last overwritten.
     case erasedAt = "erased at"
+    /// Present from the transaction that removes a passage until the next `erase`.
+    case hasOldWords = "old words"
 }
 
 /// The texts of one vault in the clear, to be searched on this machine. One call, one durable transaction.

@@ -73,12 +73,16 @@ package actor SQLiteTextIndex: TextIndex {
                 }
                 // FTS5 only marks deleted words until it merges its segments.
                 try database.run("INSERT INTO words (words) VALUES ('optimize')")
+                try database.run("DELETE FROM settings WHERE name = ?", .text(IndexSetting.hasOldWords.rawValue))
             }
         }
     }
 
     private static func put(_ file: IndexedFile, in database: Database) throws(DatabaseError) {
         let path = Value.text(file.path)
+        try database.run(
+            "INSERT OR IGNORE INTO settings (name, value) SELECT ?, 'yes' FROM parts WHERE path = ? LIMIT 1",
+            .text(IndexSetting.hasOldWords.rawValue), path)
         try database.run("DELETE FROM words WHERE rowid IN (SELECT passage FROM parts WHERE path = ?)", path)
         for table in ["parts", "documents", "files"] { try database.run("DELETE FROM \(table) WHERE path = ?", path) }
         var reason = Value.null
