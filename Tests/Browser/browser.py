@@ -9,6 +9,9 @@ import subprocess
 import tempfile
 import time
 
+# Seconds after which a wait counts as failed.
+PATIENCE = int(os.environ.get("QULOUD_TEST_PATIENCE", 600 if "QULOUD_SANITIZER" in os.environ else 150))
+
 
 class Failed(Exception):
     pass
@@ -66,7 +69,7 @@ class Browser:
         if self.session:
             message["sessionId"] = self.session
         os.write(self.out, json.dumps(message).encode() + b"\0")
-        end = time.monotonic() + 150
+        end = time.monotonic() + PATIENCE
         while time.monotonic() < end:
             answer = self.receive(end - time.monotonic())
             if answer and answer.get("id") == self.number:
@@ -104,7 +107,7 @@ class Browser:
             raise Failed(f"{script}: {answer['exceptionDetails'].get('exception', {}).get('description', 'failed')}")
         return answer["result"].get("value")
 
-    def until(self, script, what, seconds=150):
+    def until(self, script, what, seconds=PATIENCE):
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             try:

@@ -1,19 +1,17 @@
 """A person at a browser, who finds everything by the words on the screen."""
 
 import json
-import os
 import sys
 import tempfile
 import time
 from pathlib import Path
 
 import browser
+from browser import PATIENCE
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "Interop"))
 from fleet import Failed
 
-# Seconds after which a wait counts as failed.
-PATIENCE = int(os.environ.get("QULOUD_TEST_PATIENCE", "150"))
 PASSWORD = "correct horse battery"
 # The visible controls with this name, in the dialog on top if there is one.
 FIND = """((name, selector) => {

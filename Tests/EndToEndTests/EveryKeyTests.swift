@@ -7,7 +7,7 @@ import QuloudTestKit
 import Testing
 
 /// Changes every key of the configuration, and changes it back, on a node that is backing up.
-@Suite(.timeLimit(.minutes(20))) struct EveryKeyTests {
+@Suite(.timeLimit(.minutes(40))) struct EveryKeyTests {
     /// They replace the owner role, or the way in which it reaches holders.
     private static let interrupting: Set = [
         "owner.enabled", "owner.read_only", "links.enabled", "fabric.broker", "strangers.store",
@@ -29,7 +29,9 @@ import Testing
                     values[key.path] ?? Self.drawnValue(for: key, pair), "give \(key.path) a value")
                 let starts = pair.starts
                 try await check(key, changes, on: pair)
-                #expect(pair.starts == starts && backup.process.exit == nil, "\(key.path) has interrupted the backup")
+                let ended = backup.process.exit == nil ? nil : await backup.outcome()
+                try #require(ended == nil, "\(key.path) has ended the backup")
+                #expect(pair.starts == starts, "\(key.path) has restarted the backup")
             }
             for key in keys where Self.interrupting.contains(key.path) {
                 let changes = try #require(values[key.path] ?? Self.drawnValue(for: key, pair))

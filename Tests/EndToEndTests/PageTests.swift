@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct PageTests {
     /// With Chromium, and with whatever others try: Tests/Browser/page.py.
-    @Test(.timeLimit(.minutes(20))) func thePageInABrowser() async throws {
+    @Test(.timeLimit(.minutes(40))) func thePageInABrowser() async throws {
         let script = Checkout.path("Tests/Browser/page.py")
         let home = try TestFolder()
         let outcome = try await Program.shell("python3 '\(script)' '\(Program.path)'", home: home.path, [:])
