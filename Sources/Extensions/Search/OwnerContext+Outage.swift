@@ -13,7 +13,9 @@ extension OwnerContext {
                 }
             }
             group.addTask { [self] in
-                repeat { try await time.sleep(for: .seconds(5)) } while await hearsBroker()
+                repeat {
+                    try await time.sleep(for: .seconds(5))
+                } while try await !fabric.isBrokerAway(for: .seconds(15), on: time)
                 return nil
             }
             defer { group.cancelAll() }
@@ -22,18 +24,6 @@ extension OwnerContext {
             throw Failure(
                 .fabricUnreachable, "cannot ask the vault's trustees, because the broker is unreachable",
                 hint: "try again when the broker host is back")
-        }
-    }
-
-    private func hearsBroker() async -> Bool {
-        await withTaskGroup(of: Bool.self) { group in
-            group.addTask { [self] in (try? await fabric.brokerTime()) != nil }
-            group.addTask { [self] in
-                try? await time.sleep(for: .seconds(15))
-                return false
-            }
-            defer { group.cancelAll() }
-            return await group.next() == true
         }
     }
 }

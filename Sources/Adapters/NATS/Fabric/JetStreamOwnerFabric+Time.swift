@@ -20,9 +20,12 @@ extension JetStreamOwnerFabric {
             result = .failure(error)
         }
         stopFreeing(for: mailbox)
-        let stored = try result.get()
+        // A broker that restarts in between loses the message, so another attempt may work.
+        guard let stored = try result.get() else {
+            throw FabricError(.unable, "cannot get the broker's time: it lost the message")
+        }
         // RFC 3339 in UTC, as in 2026-11-27T20:36:08.123456789Z.
-        guard let stamp = stored?.header("Nats-Time-Stamp"), stamp.hasSuffix("Z"),
+        guard let stamp = stored.header("Nats-Time-Stamp"), stamp.hasSuffix("Z"),
             let time = EventTime.parse(Array(stamp.utf8))
         else {
             throw FabricError(.failed, "cannot get the broker's time: it did not return a timestamped message")

@@ -120,9 +120,7 @@ extension NodeServices {
 extension OwnerContext {
     /// Only the broker can find another owner's data, and its reader should not wait for minutes to learn that.
     func requireBroker(to action: String) async throws {
-        let answer = try? await time.limit(.seconds(20)) { try await self.fabric.brokerTime() }
-        try Task.checkCancellation()
-        guard answer == nil else { return }
+        guard try await fabric.isBrokerAway(for: .seconds(20), on: time) else { return }
         throw Failure(
             .fabricUnreachable, "cannot \(action), because the broker is unreachable",
             hint: "try again when the broker host is back")

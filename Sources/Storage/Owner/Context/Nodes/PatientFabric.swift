@@ -152,7 +152,8 @@ package struct PatientFabric: OwnerFabric {
                 }
                 guard let since = refused else { throw error }
                 guard error.isOfBroker, now - since < outage.patience else {
-                    watch.ends(at: now, isMended: !error.isOfBroker)
+                    // These errors come from a broker that works.
+                    watch.ends(at: now, isMended: error.isSilence || error.kind == .occupied)
                     throw error
                 }
                 watch.persists(error, at: now)
