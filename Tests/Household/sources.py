@@ -1,6 +1,7 @@
 """What a NAS really runs: file system snapshots, pools and database servers. Also mail, and taking files out again."""
 
 import os
+import time
 
 import servers
 from disks import Disk
@@ -53,6 +54,8 @@ def story(internet):
 
     def new_inode_numbers_are_ignored_on_request():
         shell(f"cp -a {POOL}/data/docs /srv/merged")
+        # A file that changed within 100 ms of a backup is always read again.
+        time.sleep(0.2)
         back_up("/srv/merged --ignore-inode")
         shell("mv /srv/merged /srv/before; cp -a /srv/before /srv/merged")
         expect_unread(back_up("/srv/merged --ignore-inode"), 2)

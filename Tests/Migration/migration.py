@@ -281,8 +281,11 @@ def the_first_release_arrives_whole():
     stray.extra = fabric.UNSAFE
     names_migrate(stray, "recover", "--words-file", "-", "--data-dir", stray.data, *login, stdin=" ".join(expected["words"]))
     stray.one("init", "--data-dir", stray.data, "--force", *login)
-    for command in "node", "doctor":
-        names_migrate(stray, command)
+    names_migrate(stray, "node", "--require-broker")
+    names_migrate(stray, "doctor")
+    stray.start(wait=False)
+    until("status names the migration", lambda: "quloud migrate quloud-0.1" in stray.run("status").stdout)
+    stray.stop()
 
     owner, before = pair(root), listing(old.folder)
     arguments = ("migrate", "quloud-0.1", old.config, "--program", FIRST_RELEASE)
