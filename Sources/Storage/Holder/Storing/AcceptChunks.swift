@@ -102,7 +102,7 @@ package struct AcceptChunks: Sendable {
         var free = (balance ?? 0) - promised.values.reduce(0, +)
         var usage = try await context.index.usageByMember()
         var toFetch: [Candidate] = []
-        var seen: Set<HoldingKey> = []
+        var fetchedFor: [HoldingKey: Postbox] = [:]
         for candidate in candidates {
             let all = holdings[candidate.request.chunk, default: []]
             let held = all.first { $0.key == candidate.key }
@@ -117,7 +117,7 @@ package struct AcceptChunks: Sendable {
             var certain = facts
             certain.freeBytes += promised.values.reduce(0, +)
             certain.grantLeft += promised[candidate.member, default: 0]
-            if balance != nil, !seen.contains(candidate.key) {
+            if balance != nil, fetchedFor[candidate.key] == nil {
                 let freed = try await context.makeRoom(for: candidate.request, of: tag, certain)
                 facts.add(freed)
                 certain.add(freed)
@@ -125,11 +125,15 @@ package struct AcceptChunks: Sendable {
                 if freed.own > 0 { usage = try await context.index.usageByMember() }
             }
             switch TicketRule.decide(candidate.request, facts) {
-            case .store where seen.insert(candidate.key).inserted:
+            case .store where fetchedFor[candidate.key] == nil:
+                fetchedFor[candidate.key] = candidate.postbox
                 let size = PromisedRoom.bytes(for: candidate.request.size)
                 free -= size
                 batch.promised[candidate.member, default: 0] += size
                 toFetch.append(candidate)
+            case .store where fetchedFor[candidate.key] != candidate.postbox && facts.attempt < TicketRule.attemptsMax:
+                // Each run needs its own receipt, and the earlier one may have been killed with the bytes.
+                batch.later.append((candidate.delivery, .later(.milliseconds(300))))
             case .store: leave(candidate, .held, facts, in: &batch)
             case .drop(let reason):
                 context.counters.drop(reason)
