@@ -142,9 +142,9 @@ def crash(output):
     """What a process that died has printed about it: the reason."""
     lines = output.splitlines()
     for number, line in enumerate(lines):
-        # A sanitizer reports leaks when all tests are over.
+        # A sanitizer reports leaks when all tests are over, and a part of its report would hide the other leaks.
         if "Sanitizer: " in line:
-            return "\n".join(lines[number:number + 60])
+            return "\n".join(lines[number:])
     reasons = [line[max(0, line.find("error: Process")):] for line in lines
                if "Fatal error" in line or "unexpected signal" in line]
     return "\n".join(line[:200] for line in reasons or lines[-20:])

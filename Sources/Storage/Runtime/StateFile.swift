@@ -73,7 +73,18 @@ package struct StateFile<Value: Sendable>: Sendable {
 
     private var damage: Failure { Failure(.failed, "\(directory.store.path(of: name)) is damaged", hint: remedy) }
 
-    private func report(_ failure: Failure) { directory.report(failure, of: name) { _ = try? read() } }
+    private func report(_ failure: Failure) {
+        // The directory keeps this closure, so capturing `self` would make a cycle.
+        directory.report(failure, of: name) {
+            [weak directory, name, remedy, decode, encode, sizeMax, hasChecksum, isWhole] in
+            guard let directory else { return }
+            var file = StateFile(name, in: directory, remedy: remedy, decode: decode, encode: encode)
+            file.sizeMax = sizeMax
+            file.hasChecksum = hasChecksum
+            file.isWhole = isWhole
+            _ = try? file.read()
+        }
+    }
 
     private func decoded() throws(Failure) -> Value? {
         let bytes = try contents(of: name)

@@ -35,7 +35,7 @@ private final class TricklingLink: Link {
     }
 
     func send(_ frame: LinkFrame) async throws(LinkError) { post(frame) }
-    func close() {}
+    func close() { receive.set(nil) }
 }
 
 extension LinkSystemTests {
