@@ -80,9 +80,10 @@ SWIFT void swift_task_dealloc(void *frame) {
 const char *__tsan_default_suppressions(void) {
     // libnats joins its threads in its own time, and a command does not wait for that when it ends.
     return "thread:natsThread_Create\n"
-           // It hands out copies of a dictionary, and changes the storage in place only once they are released. The
+           // These hand out copies of a collection, and change the storage in place only once they are released. The
            // runtime does the releasing, where the sanitizer cannot see it.
            "race:12PromisedRoomC\n"
+           "race:6LatestC7changes\n"
            // All empty arrays share one buffer, and Array(unsafeUninitializedCapacity: 0) writes 0 over its count of 0.
            "race:_swiftEmptyArrayStorage\n";
 }
