@@ -84,6 +84,7 @@ const char *__tsan_default_suppressions(void) {
            // runtime does the releasing, where the sanitizer cannot see it.
            "race:12PromisedRoomC\n"
            "race:6LatestC7changes\n"
+           "race:6LatestC6update\n"
            // All empty arrays share one buffer, and Array(unsafeUninitializedCapacity: 0) writes 0 over its count of 0.
            "race:_swiftEmptyArrayStorage\n";
 }
