@@ -244,9 +244,12 @@ def other_pages_get_nothing(browser, port, owner):
 
 
 def data_is_the_same(owner, household):
-    status, told = owner.get("/api/v1/status"), json.loads(household.ada("status", "--json"))
-    check(status["owner"]["chunks"] == told["owner"]["chunks"] and status["findings"] == told["findings"],
-          "the data says what quloud status says")
+    def agree():
+        status, told = owner.get("/api/v1/status"), json.loads(household.ada("status", "--json"))
+        return status["owner"]["chunks"] == told["owner"]["chunks"] and status["findings"] == told["findings"]
+
+    # The node may upload a batch of events between the two readings.
+    check(any(agree() for _ in range(20)), "the data says what quloud status says")
     check(len(owner.get("/api/v1/friends")) == 3, "friends are data, too")
     check("backup.finished" in [one["event"] for one in owner.get("/api/v1/events")], "and events")
     check(b'set="photos"' in Client(owner.port).ask("GET", "/metrics")[1], "Prometheus reads the numbers")
