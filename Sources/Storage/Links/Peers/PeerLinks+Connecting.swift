@@ -6,8 +6,6 @@ import Synchronization
 extension PeerLinks {
     /// How long work waits for the first attempt before it takes the relay.
     private static let patience: Duration = .seconds(3)
-    /// Links that are restored without work asking for them, and that one survey tries.
-    private static let keptMax = 32
 
     enum Waiting {
         case never
@@ -28,6 +26,13 @@ extension PeerLinks {
         return holderSession(peer)
     }
 
+    /// The link for a request. `.once` means that the relay is away, and then any request may open one.
+    func holderSession(_ peer: NodeID, for kind: QuestionKind, waiting: Waiting) async -> LinkSession? {
+        let peers = state.withLock(\.members.count)
+        guard waiting == .once || OpeningRule.opensLink(kind, amongPeers: peers) else { return holderSession(peer) }
+        return await holderSession(peer, waiting: waiting)
+    }
+
     /// Whether any holder is linked, after trying those that were before.
     package func reachesAnyHolder() async -> Bool {
         let known = kept
@@ -40,10 +45,10 @@ extension PeerLinks {
 
     /// Tries the members that have no link, however lately that failed, and waits a moment for the outcome.
     package func survey() async {
-        let unlinked = members.sorted().filter { sessions(with: $0).isEmpty }.prefix(Self.keptMax)
+        let unlinked = members.sorted().filter { sessions(with: $0).isEmpty }.prefix(OpeningRule.keptMax)
         let attempts = unlinked.compactMap { attempt($0, isForced: true) }
         // A port may have been opened since.
-        let punched = punchedPeers.sorted().prefix(Self.keptMax)
+        let punched = punchedPeers.sorted().prefix(OpeningRule.keptMax)
         for peer in punched { spawn { [self] in await replacePunched(peer) } }
         if !punched.isEmpty { try? await time.sleep(for: Self.patience / 2) }
         for attempt in attempts { await wait(for: attempt) }
@@ -151,7 +156,7 @@ extension PeerLinks {
     private var kept: [NodeID] {
         let (members, peers) = (members, book.value.peers)
         return peers.filter { $0.value.linkedOn > 0 && members.contains($0.key) }
-            .sorted { ($0.value.linkedOn, $0.key) > ($1.value.linkedOn, $1.key) }.prefix(Self.keptMax).map(\.key)
+            .sorted { ($0.value.linkedOn, $0.key) > ($1.value.linkedOn, $1.key) }.prefix(OpeningRule.keptMax).map(\.key)
     }
 
     private func retryAll() {
