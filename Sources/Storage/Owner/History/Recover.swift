@@ -39,19 +39,22 @@ package struct Recover: Sendable {
     private let observer: Observer
     private let withoutList: Bool
     private let withForgotten: Bool
-    private let members: Set<NodeID>
+    private let roster: @Sendable () -> Set<NodeID>
     private let early: @Sendable ([Snapshot]) async throws -> Void
+    /// A machine that still backs up with this phrase may have a new head every time.
+    private static let attemptsMax = 5
 
     /// - Parameters:
-    ///   - members: the network's holders, if it has a list of them.
+    ///   - members: the network's holders, if it has a list of them. A broker host gets that list while it recovers.
     ///   - early: gets all snapshots that were found, in order, before their chunks are looked for.
     ///   - withoutList: gives up what only lists lead to that cannot be read, instead of throwing `unreadable`.
     ///   - withForgotten: brings back snapshots, too, that lists of earlier heads name and the newest does not.
     package init(
         _ context: OwnerContext, observer: @escaping Observer, withoutList: Bool = false, withForgotten: Bool = false,
-        members: Set<NodeID> = [], early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
+        members: @escaping @Sendable () -> Set<NodeID> = { [] },
+        early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
     ) {
-        self.members = members.subtracting([context.ownNode].compactMap(\.self))
+        roster = members
         self.context = context
         self.observer = observer
         self.withoutList = withoutList
@@ -60,16 +63,25 @@ package struct Recover: Sendable {
     }
 
     package func run() async throws -> RecoverResult {
-        let here = try await connectedHolders()
-        let awaited = AwaitedHolders(here)
-        var (settings, patient) = (context.settings, self)
-        settings.awaited = awaited
-        patient.context = context.with(settings)
-        var result = try await patient.run(among: here)
-        result.unanswered = awaited.givenUp
-        result.offline = members.subtracting(here)
-        return result
+        var attempts = 0
+        while true {
+            attempts += 1
+            let here = try await connectedHolders()
+            let awaited = AwaitedHolders(here)
+            var patient = self
+            patient.context = context.awaiting(awaited)
+            var result = try await patient.run(among: here)
+            let late = try await LateHolders(context, members: members, besides: here)
+            result.unanswered = awaited.givenUp.union(late.unanswered)
+            result.offline = members.subtracting(here).subtracting(late.connected)
+            guard let head = late.unknownHead else { return result }
+            guard attempts < Self.attemptsMax else { throw HistoryError(found: head, known: result.headSequence) }
+            let text = "found on a holder that came online late; recovering again, since it may list newer snapshots"
+            observer(.note(Note(.restoreOutdated, subject: "catalog head \(head.sequence)", text)))
+        }
     }
+
+    private var members: Set<NodeID> { roster().subtracting([context.ownNode].compactMap(\.self)) }
 
     /// A holder whose disk sleeps announces itself late, but answers a greeting at once.
     private func connectedHolders() async throws -> Set<NodeID> {

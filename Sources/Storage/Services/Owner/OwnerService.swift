@@ -260,7 +260,8 @@ package struct OwnerService: Sendable {
     /// Makes the catalog anew from what holders keep.
     /// - Parameters: see `Recover`.
     package func recover(
-        withoutList: Bool = false, withForgotten: Bool = false, members: Set<NodeID> = [], observer: @escaping Observer,
+        withoutList: Bool = false, withForgotten: Bool = false, members: @escaping @Sendable () -> Set<NodeID> = { [] },
+        observer: @escaping Observer,
         early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
     ) async throws -> RecoverResult {
         try await taking(.alone, observer) { observer in

@@ -21,3 +21,11 @@ final class AwaitedHolders: Sendable {
         }
     }
 }
+
+extension OwnerContext {
+    func awaiting(_ holders: AwaitedHolders) -> OwnerContext {
+        var settings = settings
+        settings.awaited = holders
+        return with(settings)
+    }
+}

@@ -30,7 +30,9 @@ package struct RecoverRequest: Operation {
         let owner = try node.owner()
         var wait = HolderWait(owner.context, node.friends, for: waitSeconds, emit: emit)
         let start = owner.context.time.uptime
-        let members = Set(node.friends.roster?.names.keys.map(\.self) ?? []).subtracting([node.node])
+        @Sendable func members() -> Set<NodeID> {
+            Set(node.friends.roster?.names.keys.map(\.self) ?? []).subtracting([node.node])
+        }
         let early = Mutex<Result<RestoreReport, Failure>?>(nil)
         while true {
             // Whoever comes during the attempt is news, too.
