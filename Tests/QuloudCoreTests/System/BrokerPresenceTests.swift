@@ -26,4 +26,34 @@ import Testing
         await #expect(throws: FabricError.self) { try await asking.value }
         #expect(watch.mended == 0)
     }
+
+    @Test func answersToACancelledBroadcastAnnounceIt() async throws {
+        let time = ManualTime()
+        var rules = SimulatedFabric.Rules()
+        rules.hurries = false
+        let fabric = SimulatedFabric(time: time, rules: rules)
+        defer { fabric.close() }
+        let serving = Task { try await fabric.holder().serve(as: .numbered(1)) { _ in [1] } }
+        defer { serving.cancel() }
+        await fabric.waitUntilServing([.numbered(1)])
+        let slot = ConnectionSlot<any OwnerFabric>(absence: FabricError(.unreachable, "away"))
+        let watch = BrokerWatch()
+        let patient = PatientFabric(slot, watch: watch, time: time, patience: .seconds(600))
+        let answered = Promise<Void>()
+        let asking = Task {
+            try await patient.askAll(
+                .announce, patience: .seconds(60), limit: 2, request: { _ in [0] },
+                accept: { answer -> [UInt8]? in
+                    answered.fulfil(.success(()))
+                    return answer
+                })
+        }
+        await time.waitForSleepers(1)
+        slot.set(.success(fabric.owner()))
+        time.advance(by: .seconds(2))
+        try await answered.value()
+        asking.cancel()
+        await #expect(throws: FabricError.self) { try await asking.value }
+        #expect(watch.mended == 1)
+    }
 }

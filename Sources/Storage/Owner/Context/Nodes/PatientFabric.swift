@@ -86,8 +86,20 @@ package struct PatientFabric: OwnerFabric {
                 _ = try await base.askAll(kind, patience: patience, limit: left, request: request, accept: keep)
             }
         }
+        func askPatiently() async throws(FabricError) {
+            let cancellation = try await patiently { () throws(FabricError) -> FabricError? in
+                let before = heard.all.count
+                do throws(FabricError) { try await askBroker() } catch {
+                    // A caller that has heard enough cancels, and its answers show that the broker works.
+                    guard Task.isCancelled, heard.all.count > before else { throw error }
+                    return error
+                }
+                return nil
+            }
+            if let cancellation { throw cancellation }
+        }
         guard let bypass else {
-            try await patiently(askBroker)
+            try await askPatiently()
             return Array(heard.all.prefix(limit))
         }
         // A holder that has lost the broker hears only its link.
@@ -95,7 +107,7 @@ package struct PatientFabric: OwnerFabric {
         do throws(FabricError) { try await askBroker() } catch {
             guard error.isOfBroker else { throw error }
             asksLinks = try await isLinkedBeforeBrokerReturns(bypass.links)
-            if asksLinks { bypass.notePartialBroadcast() } else { try await patiently(askBroker) }
+            if asksLinks { bypass.notePartialBroadcast() } else { try await askPatiently() }
         }
         if asksLinks, case let left = limit - heard.all.count, left > 0 {
             _ = await bypass.links.askLinked(kind, patience: patience, limit: left, request: request, accept: keep)
