@@ -121,10 +121,12 @@ class Absence:
             peers.join(self.hub, machine, COPIES, self.hub.address)
         self.attic.sudo("quloud config set links.enabled false")
         self._shorten_grace(f"{GRACE_SECONDS}s")
-        circle.start(members)
+        circle.start([self.garden, self.shed, self.laptop])
         self.survivors = self.hub, self.garden, self.attic
         eventually("laptop knows garden", lambda: "garden" in self.laptop.sudo("quloud friends").text)
         self.films = [peers.back_up(self.laptop)]
+        # Only now, or it could take all the copies that shed is to lose.
+        circle.start([self.attic])
         self.chunks = 0
 
     def _shorten_grace(self, grace):
