@@ -101,7 +101,7 @@ import Testing
             try await shell("losetup -d $(readlink disk)", in: fleet)
             #expect(backup.exit == .code(0) && ofSet.exit == .code(3), "\(backup) \(ofSet)")
             #expect(try await fleet.owner.run("dump", "latest", "/disk.img").text == fleet.folder.read("image"))
-            #expect(try await fleet.findings() == [.sourceSkipped])
+            try await fleet.awaitFindings([.sourceSkipped])
         }
     }
 }

@@ -34,7 +34,7 @@ import Testing
 
             #expect(try await fleet.owner.run("friends", "lost", "holder1").exit == .code(0))
             #expect(try await fleet.owner.run("heal").exit == .code(0))
-            #expect(try await fleet.findings() == [])
+            try await fleet.awaitFindings([])
             #expect(try await fleet.owner.run("restore", "latest", "--to", fleet.folder.path + "/out").exit == .code(0))
             await second.stop()
         }

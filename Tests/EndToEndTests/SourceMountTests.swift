@@ -51,7 +51,7 @@ import Testing
             #expect(try await fleet.owner.run("status", "--if-lost", "holder1").text.contains("media/disk/film"))
             try await space.run(mount)
             #expect(try await fleet.owner.run("backup", root).exit == .code(0))
-            #expect(try await fleet.findings() == [])
+            try await fleet.awaitFindings([])
         }
     }
 
@@ -202,7 +202,7 @@ import Testing
             try await space.startOwner([:])
             let backup = try await fleet.owner.run("backup", fleet.folder.path + "/pool/night")
             #expect(backup.exit == .code(3) && backup.text.contains("night/photos is not backed up"), "\(backup)")
-            #expect(try await fleet.findings() == [.sourceSkipped])
+            try await fleet.awaitFindings([.sourceSkipped])
         }
     }
 

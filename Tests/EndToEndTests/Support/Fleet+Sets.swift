@@ -14,6 +14,11 @@ extension Fleet {
         try await owner.run("snapshots", "--json").lines(SnapshotReport.self)
     }
 
+    /// The node saves new settings in the background, and status warns until a holder confirms that catalog head.
+    func awaitFindings(_ expected: [Finding.Name]) async throws {
+        try await eventually("status finds only \(expected)", within: .seconds(10)) { try await findings() == expected }
+    }
+
     /// The findings that keep the owner's status from being green.
     func findings() async throws -> [Finding.Name] {
         try await owner.run("status", "--json").object(StatusReport.self).findings
