@@ -217,7 +217,7 @@ class Tests(Programs):
         uploaded = self.call("getDatabase", read, "till.db").body
         self.garden.path(local).write_bytes(self.garden.path(SHOP).read_bytes())
         self.sudo(f"quloud database add {local} --name till.db")
-        self.sudo("quloud backup till.db")
+        eventually("the schedule backs it up", lambda: local in self.sudo("quloud database list").output)
         expect(self.call("getDatabase", read, "till.db").body == uploaded, "the token still opens the upload")
         expect(len(self.json(f"quloud database versions {local}")) == 1, "the path names the local database")
         self.garden.sudo("quloud database versions till.db", 2).says("matches 2 databases")
