@@ -57,12 +57,15 @@ extension NATSCore {
         return wasUp
     }
 
-    /// Gives up a socket on which nothing arrives. The library then reconnects.
     func fellSilent(_ silent: BrokerSocket) {
-        let cause = NATSError(
-            .disconnected, "talk to", "broker", detail: "no response for \(SilenceRule.limit) s or longer")
-        if markDown(cause, only: silent) { events.send(.disconnected(cause)) }
-        silent.cut()
+        abandon(silent, because: "no response for \(SilenceRule.limit) s or longer")
+    }
+
+    /// Gives up a socket on which nothing arrives. The library then reconnects.
+    func abandon(_ useless: BrokerSocket, because reason: String) {
+        let cause = NATSError(.disconnected, "talk to", "broker", detail: reason)
+        if markDown(cause, only: useless) { events.send(.disconnected(cause)) }
+        useless.cut()
     }
 
     /// Seconds of silence after which a TLS handshake is given up. A server allows its clients less.

@@ -1,13 +1,14 @@
 import CNATS
 import Dispatch
 import QuloudCore
+import QuloudRuntime
 import QuloudSystem
 import Synchronization
 
 /// The inside of a connection: the library's handle, kept on one queue, and everything its callbacks need.
 ///
-/// SAFETY: `handle`, `subscriptions`, `registered`, `greeted` and `closing` are touched on `queue` only; the rest is
-/// immutable and guards itself.
+/// SAFETY: `handle`, `subscriptions`, `registered`, `greeted`, `closing`, `isLoginDue` and `loginPauses` are touched on
+/// `queue` only; the rest is immutable and guards itself.
 final class NATSCore: @unchecked Sendable {
     struct Subscription {
         let subject: String
@@ -45,6 +46,8 @@ final class NATSCore: @unchecked Sendable {
     private var closing = false
     /// The address at which a broker last greeted.
     private var greeted: String?
+    var isLoginDue = false
+    var loginPauses = Backoff(.seconds(1), upTo: .seconds(300))
 
     init(settings: NATSSettings) {
         self.settings = settings
@@ -272,7 +275,7 @@ final class NATSCore: @unchecked Sendable {
     }
 
     /// Frees handles a little later: the library's read loop may still hold them for a moment (fixed after 3.4.1).
-    private func discard(_ connection: OpaquePointer?, _ subscriptions: [OpaquePointer]) {
+    func discard(_ connection: OpaquePointer?, _ subscriptions: [OpaquePointer]) {
         let connection = UInt(bitPattern: connection)
         let subscriptions = subscriptions.map(UInt.init(bitPattern:))
         waitingQueue.asyncAfter(deadline: .now() + .seconds(1)) {
@@ -351,6 +354,7 @@ final class NATSCore: @unchecked Sendable {
             events.update { $0.lastError = error }
             replies.failAll(.permissionDenied, subject: subject, detail: text)
             events.send(.permissionDenied(error))
+            checkLogin(afterDenialOf: subject, text)
         } else {
             let kind: NATSError.Kind =
                 status == NATS_SLOW_CONSUMER ? .slowConsumer : LibraryStatus.connectKind(status, text)

@@ -12,7 +12,7 @@ package actor NATSServerProcess {
     package nonisolated let folder: TestFolder
     private let binary: String
     private let jetStream: Bool
-    private let extra: String
+    private var extra: String
     private var child: ChildProcess?
     /// The same over all restarts.
     package private(set) var port: UInt16
@@ -57,9 +57,23 @@ package actor NATSServerProcess {
         }
     }
 
-    private func launch() async throws {
+    /// Replaces the extra lines of its configuration, and returns once it has read them.
+    package func reload(extra: String) async throws {
+        func reloads() -> Int { folder.read("server.log").ranges(of: "Reloaded server configuration").count }
+        let before = reloads()
+        self.extra = extra
+        try writeConfiguration()
+        child?.signal(SIGHUP)
+        while reloads() == before { try await Task.sleep(for: .milliseconds(10)) }
+    }
+
+    private func writeConfiguration() throws {
         let store = jetStream ? "jetstream { store_dir: \"\(folder.path)/store\" }" : ""
         try folder.write("server.conf", "host: 127.0.0.1\nport: \(port)\nserver_name: test\n\(store)\n\(extra)\n")
+    }
+
+    private func launch() async throws {
+        try writeConfiguration()
         let log = open(folder.path + "/server.log", O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0o600)
         guard log >= 0 else { throw Failure(description: "cannot open the server's log") }
         defer { close(log) }
