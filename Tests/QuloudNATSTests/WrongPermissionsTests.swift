@@ -1,6 +1,7 @@
-import QuloudNATS
 import QuloudTestKit
 import Testing
+
+@testable import QuloudNATS
 
 /// A login that coincides with a reload of the server can get a joining node's permissions.
 @Suite(.timeLimit(.minutes(10))) struct WrongPermissionsTests {
@@ -19,6 +20,11 @@ import Testing
         let requests = try await connection.subscribe("requests")
         _ = try? await connection.flush()
         if moment == .afterSubscribing { try await server.reload(extra: wrong) }
+        // Wrong permissions last as long as the login, so they are still in force for the client's probe.
+        for _ in 0..<300 {
+            if try await connection.onQueue({ $0.isLoginDue }) { break }
+            try await Task.sleep(for: .milliseconds(50))
+        }
         try await server.reload(extra: right)
 
         var isHeard = false
