@@ -56,7 +56,14 @@ package struct JetStream: Sendable {
         switch try? JSONDecoder().decode(Reply<Answer>.self, from: Data(payload)) {
         case .answer(let answer): return answer
         case .failure(let failure): throw failure.error(operation, subject)
-        case nil: throw NATSError(.unexpected, operation, subject, detail: "not the expected JSON")
+        case nil:
+            // For a consumer that has just closed, nats-server 2.9.10 sends the response's type and nothing else.
+            let fields = (try? JSONDecoder().decode([String: String].self, from: Data(payload))) ?? [:]
+            if fields.count == 1, fields["type"]?.hasPrefix("io.nats.jetstream.api.v1.consumer_") == true {
+                let gone = NATSError.Kind.api(code: 404, errorCode: JetStreamErrorCode.consumerNotFound)
+                throw NATSError(gone, operation, subject, detail: "consumer not found")
+            }
+            throw NATSError(.unexpected, operation, subject, detail: "not the expected JSON")
         }
     }
 
