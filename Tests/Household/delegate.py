@@ -74,6 +74,9 @@ def pieces(internet):
         expect(given()["rebuildsPieces"] and given()["pieces"] == 0, f"no piece is left out: {given()}")
 
     def lost_pieces_are_rebuilt_without_the_owner():
+        # Revoking the first token writes to the custody log after the new list has been sent.
+        laptop.sudo("quloud heal")
+        eventually("garden has the newest list", lambda: given()["isCurrent"])
         wanted = stored([absence.hub, garden, attic, shed])
         laptop.stop()
         shed.kill()
