@@ -74,7 +74,9 @@ extension SystemTests {
                 try await search.run()
                 let group = Set(await search.found.map(\.node))
                 #expect(group.count == 12)
-                if trouble == "full" { group.forEach(owner.context.attendance.space.noteRefusal) }
+                for node in group where trouble == "full" {
+                    owner.context.attendance.space.noteRefusal(by: node, at: owner.context.time.uptime)
+                }
                 for _ in 0..<2 where trouble == "idle" {
                     try await world.time.sleep(for: .seconds(11))
                     try await search.renew()

@@ -10,19 +10,33 @@ package final class HolderSpace: Sendable {
         /// It has too little left to be offered a backup of any size.
         package var isFull: Bool { freeBytes < Announcement.roomMin }
     }
-    private let state = Mutex<[NodeID: Holder]>([:])
+    private struct State {
+        var holders: [NodeID: Holder] = [:]
+        /// Uptimes.
+        var refusedAt: [NodeID: Duration] = [:]
+    }
+    private let state = Mutex(State())
 
     /// Those that answered the last request to all, and are not leaving.
-    package var holders: [NodeID: Holder] { state.withLock { $0 } }
+    package var holders: [NodeID: Holder] { state.withLock { $0.holders } }
 
-    func note(_ answers: [Announcement]) {
+    /// Uploads begin while answers are still being collected, so a refusal can be newer than they are.
+    func note(_ answers: [Announcement], askedAt: Duration) {
         let staying = answers.filter { $0.notice == nil }.map {
             ($0.node, Holder(label: $0.label, freeBytes: $0.freeBytes))
         }
-        state.withLock { $0 = Dictionary(staying, uniquingKeysWith: { $1 }) }
+        state.withLock { state in
+            state.holders = Dictionary(staying, uniquingKeysWith: { $1 })
+            for (node, moment) in state.refusedAt where moment > askedAt { state.holders[node]?.freeBytes = 0 }
+        }
     }
 
-    func noteRefusal(by node: NodeID) { state.withLock { $0[node]?.freeBytes = 0 } }
+    func noteRefusal(by node: NodeID, at uptime: Duration) {
+        state.withLock { state in
+            state.holders[node]?.freeBytes = 0
+            state.refusedAt[node] = uptime
+        }
+    }
 
     /// A warning if `bytes` of new data would not fit at the redundancy of `settings`, unless they compress.
     package func warning(adding bytes: Int64, with settings: OwnerSettings) -> Note? {

@@ -78,7 +78,7 @@ package struct RollCall: Sendable {
         try await Greeting(context).greet(found.filter { partners.contains($0.node) })
         roll.unusable = try await StoreCheck(context).run(roll.present.intersection(expected))
         roll.present.subtract(roll.unusable)
-        context.attendance.space.note(found.filter { !roll.unusable.contains($0.node) })
+        context.attendance.space.note(found.filter { !roll.unusable.contains($0.node) }, askedAt: askedAt)
         context.attendance.reinstate(roll.present, askedAt: askedAt)
         try await note(answered: roll.present)
         guard context.partialBroadcasts == partial || !context.bypassesBroker else {

@@ -227,7 +227,7 @@ actor CandidateSearch {
         try await Greeting(context).greet(permitted)
         candidates.update(with: permitted, needed: context.settings.places)
         full = permitted.filter { !$0.takesChunks && $0.notice == nil }
-        context.attendance.space.note(permitted)
+        context.attendance.space.note(permitted, askedAt: askedAt)
         let seen = all.filter(\.takesChunks).map { $0.known(at: context.time.now) }
         if !seen.isEmpty { try await context.catalog.saw(seen) }
         // Whoever is given chunks now must not be given up for a silence that is over.

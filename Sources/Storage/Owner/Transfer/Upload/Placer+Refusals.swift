@@ -15,7 +15,7 @@ extension Placer {
         for id in refusal.chunks {
             guard let flight = flights[id], flight.placement.refuse(refusal.node) else { continue }
             refusing.insert(refusal.node)
-            context.attendance.space.noteRefusal(by: refusal.node)
+            context.attendance.space.noteRefusal(by: refusal.node, at: context.time.uptime)
             if let passage = flight.passages.removeValue(forKey: refusal.node) {
                 context.paces.taking.forget(passage, at: refusal.node)
             }
