@@ -71,6 +71,28 @@ import Testing
         try await owner.catalog.apply(some.map { ReplicaChange($0, .lose(.silent, at: owner.time.now)) })
     }
 
+    /// A call that loses the connection soon after every start may be the cause, and must still give up.
+    @Test(arguments: [(secondsUp: 700, outages: 2, goesOn: true), (secondsUp: 20, outages: 30, goesOn: false)])
+    func aLongCallDoesNotAddUpSeparateOutages(row: (secondsUp: Int, outages: Int, goesOn: Bool)) async throws {
+        let time = TestTime.virtual
+        var rules = SimulatedFabric.Rules()
+        rules.hurries = false
+        let fabric = SimulatedFabric(time: time, rules: rules)
+        defer { fabric.close() }
+        let patient = PatientFabric(fabric.owner(), watch: BrokerWatch(), time: time, patience: .seconds(600))
+        try await patient.open(.numbered(1))
+        let call = Task { try await patient.receipts(in: .numbered(1), limit: 1, wait: .seconds(1000)) }
+        for _ in 0..<row.outages {
+            try await time.sleep(for: .seconds(row.secondsUp))
+            fabric.setReachable(false)
+            try await time.sleep(for: .seconds(5))
+            fabric.setReachable(true)
+            _ = try await patient.brokerTime()
+        }
+        let wentOn = (try? await call.value) != nil
+        #expect(wentOn == row.goesOn)
+    }
+
     /// A broker that stays away ends the work, with its own name; a node that is silent is none of its business.
     @Test func patienceHasAnEnd() async throws {
         let time = ManualTime()

@@ -161,6 +161,8 @@ package struct PatientFabric: OwnerFabric {
                         refused = began
                         watch.begins(at: now)
                     }
+                    // A rate-limited upload can take long enough to meet a second outage. A dead connection fails sooner.
+                    if error.kind == .unreachable, now - start > .seconds(60) { refused = began }
                 }
                 guard let since = refused else { throw error }
                 guard error.isOfBroker, now - since < outage.patience else {
