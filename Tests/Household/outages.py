@@ -26,6 +26,13 @@ def linked_pair(internet):
     return hub, garden, attic
 
 
+def has_current_link(machine, peer):
+    if peers.listed_path(machine, peer) != "direct":
+        return False
+    address = peers.reported_path(machine, peer).get("address", "")
+    return address.partition(":")[0] == peer.home.public
+
+
 def survives_a_cut_link(hub, holder, transfer):
     """The link dies after the first megabyte, and the relay must carry at least half of the data."""
     with holder.home.dropping(LINK_TRAFFIC, after=MB), relaying(hub, SIZE // 2):
@@ -70,8 +77,9 @@ def cuts(internet):
         internet.publish("attic.example", attic.home.public)
         eventually("both are back at the broker",
                    lambda: all(hub.connections_to(machine.home.public) for machine in (garden, attic)))
-        eventually("garden has a link to the new address",
-                   lambda: peers.listed_path(garden, attic) == "direct" and garden.connections_to(attic.home.public))
+        # The old link counts as direct until its silence is noticed.
+        eventually("each has a link to the other's new address",
+                   lambda: has_current_link(garden, attic) and has_current_link(attic, garden))
         with sparing(hub):
             back_up(garden).restore()
 
