@@ -12,6 +12,8 @@ final class OutageClock: Sendable {
     private static let gapMax: Duration = .seconds(3)
     /// How long a connection takes to notice silence.
     private static let noticing: Duration = .seconds(15)
+    /// A dead connection fails sooner, so an attempt that took longer may have met a second outage.
+    static let longAttempt = noticing * 4
 
     private let state = Mutex(State())
     let patience: Duration
@@ -20,6 +22,9 @@ final class OutageClock: Sendable {
 
     /// A call that had merely been waiting for a slow node keeps at least a quarter of `patience`.
     private var unnoticedMax: Duration { min(Self.noticing, patience * 3 / 4) }
+
+    /// How many outages of one upload are timed separately. The upload itself may be what breaks the connection.
+    var interruptionsMax: Int { Int(patience / Self.noticing) }
 
     func succeeded(at now: Duration) {
         state.withLock { state in

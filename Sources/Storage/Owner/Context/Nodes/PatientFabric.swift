@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudRuntime
+import Synchronization
 
 /// The one place that deals with a broker that is away or cannot work. Calls are repeated until they work or patience is
 /// over; requests may go to the linked holders instead. A node's silence is passed on at once.
@@ -26,7 +27,7 @@ package struct PatientFabric: OwnerFabric {
     package func close(_ mailbox: MailboxID) async { await base.close(mailbox) }
 
     package func publish(_ sealed: [UInt8], as chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) {
-        try await patiently { () throws(FabricError) in try await base.publish(sealed, as: chunk, in: mailbox) }
+        try await upload { () throws(FabricError) in try await base.publish(sealed, as: chunk, in: mailbox) }
     }
 
     package func has(_ chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) -> Bool {
@@ -36,7 +37,7 @@ package struct PatientFabric: OwnerFabric {
     package func free(_ chunks: [ChunkID], in mailbox: MailboxID) async { await base.free(chunks, in: mailbox) }
 
     package func publish(_ tickets: [Ticket]) async throws(FabricError) {
-        try await patiently { () throws(FabricError) in try await base.publish(tickets) }
+        try await upload { () throws(FabricError) in try await base.publish(tickets) }
     }
 
     package func receipts(
@@ -139,6 +140,29 @@ package struct PatientFabric: OwnerFabric {
         try await patiently { () throws(FabricError) in try await base.brokerTime() }
     }
 
+    /// Repeating a rate-limited upload can take minutes, so a small request finds the end of each outage instead.
+    private func upload(_ work: @Sendable () async throws(FabricError) -> Void) async throws(FabricError) {
+        for _ in 0..<outage.interruptionsMax {
+            let isInterrupted = Mutex(false)
+            try await patiently { () throws(FabricError) in
+                if isInterrupted.withLock({ $0 }) { return try await probeBroker() }
+                do throws(FabricError) { try await work() } catch {
+                    isInterrupted.withLock { $0 = error.kind == .unreachable }
+                    throw error
+                }
+            }
+            guard isInterrupted.withLock({ $0 }) else { return }
+        }
+        try await patiently(work)
+    }
+
+    private func probeBroker() async throws(FabricError) {
+        do throws(FabricError) { _ = try await base.brokerTime() } catch {
+            // The upload itself shows whether any other refusal applies to it.
+            if error.kind == .unreachable || error.kind == .unable || Task.isCancelled { throw error }
+        }
+    }
+
     private func patiently<Value: Sendable>(
         by clock: OutageClock? = nil, _ work: @Sendable () async throws(FabricError) -> Value
     ) async throws(FabricError) -> Value {
@@ -161,8 +185,7 @@ package struct PatientFabric: OwnerFabric {
                         refused = began
                         watch.begins(at: now)
                     }
-                    // A rate-limited upload can take long enough to meet a second outage. A dead connection fails sooner.
-                    if error.kind == .unreachable, now - start > .seconds(60) { refused = began }
+                    if error.kind == .unreachable, now - start > OutageClock.longAttempt { refused = began }
                 }
                 guard let since = refused else { throw error }
                 guard error.isOfBroker, now - since < outage.patience else {
