@@ -49,6 +49,7 @@ class Household(Fleet):
         self.environment |= {"QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1", "QULOUD_PAGE_LISTEN": page, "TZ": "UTC",
                              "QULOUD_HOLDER_CAPACITY": "200 GiB", "QULOUD_LIMITS_NICE": "0"}
         self.environment.pop("QULOUD_CONFIG", None)
+        self.environment.pop("QULOUD_SANITIZER", None)
 
     def command(self, node, *words):
         return [self.quloud, *words, "--config", str(self.folder / node / "node.toml")]

@@ -8,7 +8,9 @@ import Testing
     @Test(.timeLimit(.minutes(40))) func thePageInABrowser() async throws {
         let script = Checkout.path("Tests/Browser/page.py")
         let home = try TestFolder()
-        let outcome = try await Program.shell("python3 '\(script)' '\(Program.path)'", home: home.path, [:])
+        // The browser waits longer for a program with a sanitizer.
+        let variables = ProcessInfo.processInfo.environment.filter { $0.key == "QULOUD_SANITIZER" }
+        let outcome = try await Program.shell("python3 '\(script)' '\(Program.path)'", home: home.path, variables)
         #expect(outcome.exit == .code(0), "\(outcome)")
     }
 }
