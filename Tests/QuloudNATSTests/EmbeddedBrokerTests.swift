@@ -101,6 +101,28 @@ struct EmbeddedBrokerTests {
         await broker.stop()
     }
 
+    /// A machine that boots with a wrong clock rejects its own certificate until the clock is set.
+    @Test(arguments: NATSServers.all)
+    func aRejectedCertificateLeavesTheStoreAlone(_ binary: String) async throws {
+        let folder = try TestFolder()
+        var config = Self.config(binary, folder)
+        let broker = EmbeddedBroker(config)
+        try await broker.start()
+        let jetStream = JetStream(try await NATSConnection.connect(broker.settings))
+        _ = try await jetStream.ensureStream(StreamConfig(name: "S", subjects: ["s.>"]))
+        await broker.stop()
+
+        try await TestCertificates.make(in: folder)
+        config.tls = .init(
+            certificateFile: folder.path + "/server.pem", keyFile: folder.path + "/server.key",
+            authorityFile: folder.path + "/ca.pem", serverName: "other.example")
+        #expect(await brokerFailure(config) == .badConfiguration)
+
+        try await broker.start()
+        #expect(try await broker.health().streams == 1)
+        await broker.stop()
+    }
+
     /// An older server misreads what a newer one stored, and delivers nothing from then on.
     @Test(.enabled(if: NATSServers.all.count > 1, "only one nats-server is here"))
     func anOlderServerBeginsWithAnEmptyStore() async throws {

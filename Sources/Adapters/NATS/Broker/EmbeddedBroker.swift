@@ -291,10 +291,12 @@ package actor EmbeddedBroker {
                 return
             } catch {
                 last = error.description
-                let hopeless: [NATSError.Kind] = [
-                    .authorizationViolation, .tlsFailed, .jetStreamDisabled, .badSettings,
-                ]
-                guard !hopeless.contains(error.kind) else { throw BrokerError(.notReady, last) }
+                switch error.kind {
+                // An empty store would not help with these.
+                case .authorizationViolation, .tlsFailed, .badSettings: throw BrokerError(.badConfiguration, last)
+                case .jetStreamDisabled: throw BrokerError(.notReady, last)
+                default: break
+                }
             }
             try? await Task.sleep(for: .milliseconds(20))
         }
