@@ -34,7 +34,11 @@ package final class ComponentStates: Sendable {
 
     package init(_ time: any TimeSource) { self.time = time }
 
-    package subscript(name: ComponentName) -> Phase { all.value[name]?.phase ?? .off }
+    /// No component counts as off until the supervisor has listed those that it runs.
+    package subscript(name: ComponentName) -> Phase {
+        let all = all.value
+        return all[name]?.phase ?? (all.isEmpty ? .stopped : .off)
+    }
 
     package var failures: [(name: ComponentName, error: any Error)] {
         let all = all.value
@@ -72,6 +76,7 @@ package final class ComponentStates: Sendable {
     /// Returns once nothing is stopping or starting, except for starts that have taken longer than `patience`.
     /// - Parameter includesRetries: also waits for components that failed before.
     package func awaitChanges(patience: Duration, includesRetries: Bool = false) async throws {
+        try await all.wait { !$0.isEmpty }
         let latest = time.uptime + patience
         @Sendable func end(_ states: [ComponentName: State]) -> Duration {
             let ends: [Duration] = states.values.map { state in

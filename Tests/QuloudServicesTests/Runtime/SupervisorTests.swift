@@ -37,6 +37,21 @@ import Testing
         return (supervisor, states)
     }
 
+    /// A daemon takes commands a moment before it has a supervisor.
+    @Test(arguments: ComponentName.allCases)
+    func noComponentIsOffBeforeTheSupervisorSaysSo(_ name: ComponentName) async throws {
+        let states = ComponentStates(time)
+        #expect(throws: Failure.starting) { try states.isRunning(name) }
+
+        let command = Task {
+            try await states.awaitChanges(patience: .seconds(20))
+            return try states.isRunning(name)
+        }
+        let supervisor = Supervisor([Part(name: .owner, log: log)], settings: 0, states: states, time: time) { _ in }
+        #expect(try await command.value == (name == .owner))
+        await supervisor.stop()
+    }
+
     @Test func componentsStartInOrderAndStopInReverse() async throws {
         let (supervisor, _) = try await start(
             Part(name: .links, log: log), Part(name: .owner, needs: [.links], log: log))

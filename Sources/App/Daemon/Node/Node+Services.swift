@@ -129,6 +129,8 @@ extension Node {
 
     /// Why there is none.
     private var noOwner: Failure {
+        // A role that fails withdraws its service before the supervisor learns why.
+        guard !environment.hasOwner(environment.configuration.value) else { return .starting }
         guard !environment.directory.isRecovering else {
             return Failure(
                 .notFound, "the recovery in \(environment.directory.path) did not finish",
