@@ -73,6 +73,24 @@ import Testing
         }
     }
 
+    @Test func anOwnerKeyThatIsPutBackAsksForAReload() async throws {
+        try await Pair.with { pair in
+            let member = pair.member
+            let key = member.data + "/owner.key"
+            await member.stop()
+            try FileManager.default.moveItem(atPath: key, toPath: key + ".away")
+            try await member.start()
+            let without = try await member.run("snapshots")
+            #expect("\(without)".contains("owner.key is missing"), "\(without)")
+
+            try FileManager.default.moveItem(atPath: key + ".away", toPath: key)
+            let with = try await member.run("snapshots")
+            #expect(with.exit == without.exit && "\(with)".contains("quloud reload"), "\(with)")
+            try await member.must("reload")
+            try await member.must("backup", pair.folder.path + "/documents/many")
+        }
+    }
+
     @Test func anEmptiedFileIsNotApplied() async throws {
         try await Pair.with { pair in
             try Data().write(to: URL(filePath: pair.host.configuration))

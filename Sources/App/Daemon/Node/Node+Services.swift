@@ -129,8 +129,11 @@ extension Node {
 
     /// Why there is none.
     private var noOwner: Failure {
-        // A role that fails withdraws its service before the supervisor learns why.
-        guard !environment.hasOwner(environment.configuration.value) else { return .starting }
+        if environment.hasOwner(environment.configuration.value) {
+            // A role that fails withdraws its service before the supervisor learns why.
+            guard states[.owner] == .off else { return .starting }
+            return Failure(.notFound, "this node started without its owner role", hint: "run `quloud reload`")
+        }
         guard !environment.directory.isRecovering else {
             return Failure(
                 .notFound, "the recovery in \(environment.directory.path) did not finish",
