@@ -47,9 +47,13 @@ def recover(net, members):
     new = net.nodes["host"] = Node(net.root, "host", net.program)
     new.extra, new.port = {**UNSAFE, **SHARED}, lost.port
     line = f"recover --words-file - --data-dir {new.data} --listen 127.0.0.1:{new.port} --wait 1m"
+    # The whole cluster restarts here, which is slow under an emulator.
+    limit = 600
+    words = " ".join(net.expected["words"])
     with ThreadPoolExecutor() as beside:
-        recovery = beside.submit(do, new, line, "recover --listen", stdin=" ".join(net.expected["words"]), seconds=150)
-        until("the recovery ends", lambda: keep_running([net[name] for name in members]) or recovery.done(), 160)
+        recovery = beside.submit(do, new, line, "recover --listen", stdin=words, seconds=limit)
+        others = [net[name] for name in members]
+        until("the recovery ends", lambda: keep_running(others) or recovery.done(), limit + 10)
         recovery.result()
     modest(new)
     net.start("host")
