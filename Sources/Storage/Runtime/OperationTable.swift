@@ -100,11 +100,17 @@ package final class OperationTable: Sendable {
     private func attempt<Value: Sendable>(
         _ id: Int, _ body: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
-        let task = Task { try await Self.$current.withValue(id) { try await body() } }
+        // The body waits until it can be stopped, because an earlier interruption would be lost.
+        let stoppable = Promise<Void>()
+        let task = Task {
+            try await stoppable.value()
+            return try await Self.$current.withValue(id) { try await body() }
+        }
         change(id) { entry in
             entry.stop = { task.cancel() }
             entry.isInterrupted = false
         }
+        stoppable.fulfil(.success(()))
         // An order may have come between two attempts.
         if let entry = entries.value[id], entry.isCancelled || entry.operation.isPaused { interrupt(id) }
         defer {

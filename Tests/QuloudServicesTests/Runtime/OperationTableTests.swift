@@ -3,7 +3,7 @@ import QuloudRuntime
 import QuloudTestKit
 import Testing
 
-@Suite struct OperationTableTests {
+@Suite(.timeLimit(.minutes(10))) struct OperationTableTests {
     private let time = ManualTime()
     private let table: OperationTable
     private let attempts = Latest(0)
@@ -40,6 +40,26 @@ import Testing
         try table.resume(1)
         #expect(try await task.value == 2)
         #expect(table.all.isEmpty)
+    }
+
+    /// Repeated, because the order has to arrive while another thread is still starting the attempt.
+    @Test func anOperationCanBeStoppedAsSoonAsItRuns() async throws {
+        for id in 1...3000 {
+            let isWorking = Latest(false)
+            let task = Task {
+                try await table.run(RunningOperation("backup", from: .command, canPause: true)) {
+                    isWorking.set(true)
+                    defer { isWorking.set(false) }
+                    try await finish.value()
+                }
+            }
+            try await isWorking.wait { $0 }
+            _ = try await table.pause(id)
+            let worksWhilePaused = isWorking.value
+            task.cancel()
+            _ = await task.result
+            try #require(!worksWhilePaused)
+        }
     }
 
     @Test(arguments: [false, true]) func aCancelledOperationSaysSo(isPaused: Bool) async throws {
