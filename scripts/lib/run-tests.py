@@ -21,6 +21,8 @@ from tally import Tally
 CANCELLED = "Caught error: cannot run here: "
 # How a test bundle exits when its filters match nothing.
 NO_TESTS_FOUND = 69
+# Longer than any test's own time limit. Those only cancel a task, which a hanging test may not notice.
+SILENCE_LIMIT: int = int(os.environ.get("QULOUD_TEST_SILENCE", 45 * 60))
 SYMBOLS = {"fail": "✘", "details": "  ↳", "difference": "  ↳", "warning": "⚠"}
 
 
@@ -124,6 +126,7 @@ class Run:
 def follow(events, process, run):
     """Hands each event on as it is written, until the process has ended."""
     rest = ""
+    deadline = time.monotonic() + SILENCE_LIMIT
     while True:
         over = process.poll() is not None
         rest += events.read()
@@ -135,6 +138,12 @@ def follow(events, process, run):
                 pass
         if over:
             return
+        if complete:
+            deadline = time.monotonic() + SILENCE_LIMIT
+        elif time.monotonic() > deadline:
+            print(f"✘ no test has started or ended for {SILENCE_LIMIT} s; stopping the test process", flush=True)
+            process.kill()
+            process.wait()
         time.sleep(0.1)
 
 
