@@ -60,8 +60,11 @@ import Testing
         #expect(next(mark(3), named: [mark(4).hash]) == .again(replacing: mark(3).hash))
     }
 
-    @Test func aNewerOneOfTheSameHistoryIsNoRival() {
-        #expect(next(mark(10)) == .refused)
+    @Test func aNewerOneCountsIfItFollows() {
+        #expect(next(mark(10)) == .kept)
+        let ofAnotherBranch = HeadPutRule.next(
+            after: mark(10, 1), put: mark(9), named: [], history: [mark(9), mark(10, 1)], covered: [mark(9, 1)])
+        #expect(ofAnotherBranch == .refused)
     }
 
     /// Found by the simulation: a head from before a recovery took the place of the other branch's.

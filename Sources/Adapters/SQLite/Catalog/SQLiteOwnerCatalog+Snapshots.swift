@@ -131,9 +131,12 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
     package func noteHead(
         _ sequence: UInt64, keptBy keepers: Set<NodeID>, notBy others: Set<NodeID>
     ) throws(CatalogError) {
+        let ahead = try acknowledgedHeads().filter { $0.value > sequence }.keys
         try write { (database) throws(DatabaseError) in
-            for node in others { try database.run("DELETE FROM head_keepers WHERE node = ?", .id(node)) }
-            for node in keepers {
+            for node in others.subtracting(ahead) {
+                try database.run("DELETE FROM head_keepers WHERE node = ?", .id(node))
+            }
+            for node in keepers.subtracting(ahead) {
                 try database.run(
                     """
                     INSERT INTO head_keepers (node, sequence) VALUES (?, ?)
@@ -143,14 +146,16 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         }
     }
 
-    package func headKeepers() throws(CatalogError) -> Set<NodeID> {
-        Set(
-            try rows(
-                """
-                SELECT k.node FROM head_keepers k JOIN head h ON h.sequence = k.sequence
-                JOIN nodes n ON n.id = k.node WHERE n.counting > 0 AND n.store <> 1
-                """
-            ) { (row) throws(DatabaseError) in try row.id(0) })
+    package func headKeepers(since first: UInt64?) throws(CatalogError) -> Set<NodeID> {
+        guard let newest = try head()?.sequence else { return [] }
+        let kept = try dictionary(
+            """
+            SELECT k.node, k.sequence FROM head_keepers k
+            JOIN nodes n ON n.id = k.node WHERE n.counting > 0 AND n.store <> 1
+            """
+        ) { (row) throws(DatabaseError) in (try row.id(0) as NodeID, row.bits(1)) }
+        let oldest = first ?? newest
+        return Set(kept.filter { oldest <= $0.value && $0.value <= newest }.keys)
     }
 
     package func acknowledgedHeads() throws(CatalogError) -> [NodeID: UInt64] {

@@ -5,7 +5,7 @@ package struct BackupResult: Sendable {
     package let snapshot: Snapshot
     package let progress: BackupProgress
     package let placement: PlacementSummary
-    /// Holders that keep the new catalog head.
+    /// Holders that keep the new catalog head, or one that follows it.
     package let headCopies: Int
     /// Chunks that it needs and that are on fewer nodes than wanted.
     package let chunksBelowQuorum: Int
@@ -174,7 +174,8 @@ package struct Backup: Sendable {
         .complete(snapshot, written.head, after: made.placement)
         return BackupResult(
             snapshot: snapshot, progress: progress, placement: made.placement,
-            headCopies: try await context.catalog.headKeepers().count, chunksBelowQuorum: protection.chunksBelowQuorum,
+            headCopies: try await context.catalog.headKeepers(since: written.head.sequence).count,
+            chunksBelowQuorum: protection.chunksBelowQuorum,
             outlook: protection.outlook, offlineHolders: protection.offlineHolders,
             idleExcludes: idleExcludes, warnings: checked?.record.warnings ?? [],
             held: checked?.holds.filter { $0.value != nil }.keys.sorted() ?? [])

@@ -48,7 +48,7 @@ struct BackupProtection: Sendable {
     }
 
     private func assess(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Result {
-        let survey = try await RestoreSurvey(context, without: unconfirmed)
+        let survey = try await RestoreSurvey(context, without: unconfirmed, since: head)
         let census = try await survey.census(of: snapshot)
         let facts = survey.facts(content: census.content, index: census.manifest)
         return Result(

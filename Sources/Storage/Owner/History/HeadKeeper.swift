@@ -4,7 +4,7 @@ import QuloudRuntime
 
 /// What became of giving a head to the holders.
 package struct HeadCopies: Sendable, Equatable {
-    /// Nodes that keep it now.
+    /// Nodes that keep it now, or a head that follows it.
     package var kept: Set<NodeID> = []
     /// The own stores that keep it. Those that count towards the quorum are among `kept` too.
     package var stores: Set<NodeID> = []
@@ -183,7 +183,11 @@ package struct HeadKeeper: Sendable {
             let held = kept.map { HeadMark(sequence: $0.head.sequence, hash: SHA256.hash($0.bytes)) }
             let isOther = held != nil && held != head.mark
             let history = isOther ? Set(try await context.catalog.history()) : []
-            let covered = isOther ? try await covered(by: head) : []
+            var newer = head
+            if let kept, let held, held.sequence > head.sequence, history.contains(held) {
+                newer = HeadRecord(sequence: held.sequence, bytes: kept.bytes)
+            }
+            let covered = isOther ? try await covered(by: newer) : []
             switch HeadPutRule.next(after: held, put: head.mark, named: named, history: history, covered: covered) {
             case .kept: return .kept(node, wasReverted: wasReverted)
             case .refused: return .refused(node)
@@ -268,14 +272,16 @@ enum HeadPutRule {
     ///   - held: the head that the holder keeps after it was asked to keep `put`.
     ///   - named: what was named to it until now.
     ///   - history: what this owner knows of.
-    ///   - covered: what the signer of `put` knew of.
+    ///   - covered: what the signer of the newer of the two knew of.
     static func next(
         after held: HeadMark?, put: HeadMark, named: [Bytes32], history: Set<HeadMark>, covered: Set<HeadMark>
     ) -> Step {
         guard let held else { return .refused }
         if held == put { return .kept }
         guard history.contains(held) else { return .rival(held) }
-        // This very owner has signed a newer one meanwhile, or the holder does not take what it is shown.
+        // This very owner has signed a newer one meanwhile, which includes the change.
+        if held.sequence > put.sequence, covered.contains(put) { return .kept }
+        // Otherwise the holder may just not take what it is shown.
         // Nor is another branch given up for a head that does not lead to its snapshots: the next one will.
         guard held.sequence < put.sequence, covered.contains(held), !named.contains(held.hash) else { return .refused }
         return .again(replacing: held.hash)

@@ -209,6 +209,12 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try await isKept(by: [], "nodes that keep the next head")
         try await catalog.noteHead(.max, keptBy: [.numbered(5)], notBy: [])
         try await isKept(by: [5], "nodes that keep it now")
+        try require(
+            try await catalog.headKeepers(since: 1), is: [.numbered(5), .numbered(7)], "nodes that keep either head")
+        try await catalog.noteHead(1, keptBy: [.numbered(5)], notBy: [])
+        try await isKept(by: [5], "nodes that keep it, after a late confirmation of the first")
+        try await catalog.noteHead(1, keptBy: [], notBy: [.numbered(5)])
+        try await isKept(by: [5], "nodes that keep it, after a late refusal of the first")
         try await catalog.replace(snapshots: [], unlearnt: [], head: heads[1], history: [], custody: nil)
         try await isKept(by: [], "nodes that keep it, after a recovery")
     }

@@ -311,15 +311,18 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
         _ sequence: UInt64, keptBy keepers: Set<NodeID>, notBy others: Set<NodeID>
     ) async throws(CatalogError) {
         state.withLock { state in
-            for node in others { state.headKeepers[node] = nil }
-            for node in keepers { state.headKeepers[node] = sequence }
+            let ahead = state.headKeepers.filter { $0.value > sequence }.keys
+            for node in others.subtracting(ahead) { state.headKeepers[node] = nil }
+            for node in keepers.subtracting(ahead) { state.headKeepers[node] = sequence }
         }
     }
 
-    package func headKeepers() async throws(CatalogError) -> Set<NodeID> {
+    package func headKeepers(since first: UInt64?) async throws(CatalogError) -> Set<NodeID> {
         state.withLock { state in
             let counting = Set(state.allCounting.map(\.node)).filter { state.roles[$0] != .extra }
-            return Set(state.headKeepers.filter { $0.value == state.head?.sequence }.keys).intersection(counting)
+            guard let newest = state.head?.sequence else { return [] }
+            let oldest = first ?? newest
+            return counting.intersection(state.headKeepers.filter { oldest <= $0.value && $0.value <= newest }.keys)
         }
     }
 

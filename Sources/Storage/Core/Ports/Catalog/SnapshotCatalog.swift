@@ -119,9 +119,11 @@ package protocol SnapshotCatalog: Sendable {
     /// From now on the chunks of this snapshot are all known.
     func noteLearnt(_ snapshot: SnapshotID) async throws(CatalogError)
     /// Notes what nodes said of the head with this number: which keep it, and which do not.
+    /// Answers may come late, so what is noted of a newer head stays.
     func noteHead(_ sequence: UInt64, keptBy keepers: Set<NodeID>, notBy others: Set<NodeID>) async throws(CatalogError)
     /// The nodes that said last that they keep the newest head, and have counting replicas.
-    func headKeepers() async throws(CatalogError) -> Set<NodeID>
+    /// - Parameter first: the number from which earlier heads count too.
+    func headKeepers(since first: UInt64?) async throws(CatalogError) -> Set<NodeID>
     /// The number of the head that each node said last that it keeps.
     func acknowledgedHeads() async throws(CatalogError) -> [NodeID: UInt64]
     func add(_ mailbox: MailboxRecord) async throws(CatalogError)
@@ -144,6 +146,8 @@ package protocol SnapshotCatalog: Sendable {
 extension SnapshotCatalog {
     /// Those of finished backups. Only they count for retention, schedules and status.
     package func snapshots() async throws(CatalogError) -> [Snapshot] { try await allSnapshots().complete }
+
+    package func headKeepers() async throws(CatalogError) -> Set<NodeID> { try await headKeepers(since: nil) }
 
     /// The same where key ring and custody log stay as they are.
     package func advance(

@@ -123,10 +123,12 @@ extension OwnerContext {
         if let record = stores[store]?.record { try await keep(record, of: store.description) }
     }
 
-    package func storesWithNewestHead() async throws(CatalogError) -> Set<NodeID> {
+    /// - Parameter first: the number from which earlier heads count too.
+    package func storesWithNewestHead(orSince first: UInt64? = nil) async throws(CatalogError) -> Set<NodeID> {
         guard !stores.isEmpty, let newest = try await catalog.head()?.sequence else { return [] }
-        let kept = try await catalog.acknowledgedHeads()
-        return Set(stores.all.filter { $0.store.role != nil && kept[$0.id] == newest }.map(\.id))
+        let oldest = first ?? newest
+        let kept = try await catalog.acknowledgedHeads().filter { oldest <= $0.value && $0.value <= newest }
+        return Set(stores.all.filter { $0.store.role != nil && kept[$0.id] != nil }.map(\.id))
     }
 
     /// A node without a network has to wait for one of its stores.

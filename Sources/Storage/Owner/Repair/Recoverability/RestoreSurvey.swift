@@ -8,8 +8,10 @@ package struct RestoreSurvey: Sendable {
     private let hasCopiesOutOfReach: Bool
     private var shared = RestoreOutlook.Facts()
 
-    /// - Parameter gone: holders to treat as offline.
-    package init(_ context: OwnerContext, without gone: Set<NodeID> = []) async throws {
+    /// - Parameters:
+    ///   - gone: holders to treat as offline.
+    ///   - head: the oldest that leads to the data in question; by default the newest.
+    package init(_ context: OwnerContext, without gone: Set<NodeID> = [], since head: HeadRecord? = nil) async throws {
         let summary = try await context.catalog.summary()
         var holders = HolderStates(summary, in: context)
         holders.offline.formUnion(gone)
@@ -19,7 +21,7 @@ package struct RestoreSurvey: Sendable {
         hasCopiesOutOfReach = (summary.byNode + summary.stores.map(\.holder)).contains {
             $0.replicas.suspect > 0 || $0.replicas.counting > 0 && holders.offline.contains($0.node.id)
         }
-        shared.index = try await counter.historyCensus()
+        shared.index = try await counter.historyCensus(since: head)
         shared.hasOffSiteHolder = holders.hasOffSiteHolder
         shared.hasExpiredLeases = try await RenewLeases(context).ended(atMost: 1) > 0
     }
