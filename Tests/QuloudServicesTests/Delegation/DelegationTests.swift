@@ -121,6 +121,19 @@ private final class Circle {
         #expect(try await circle.state(of: damaged.chunk, at: 0)?.counts == true, "the delegate's word is no evidence")
     }
 
+    @Test(arguments: [50, 2000]) func aRestoredCopyCountsIfItsHolderAnswersLast(milliseconds: Int) async throws {
+        let circle = try await Circle()
+        let unreadable = try await circle.holdings(at: 0)[0]
+        circle.holders[0].blobs.failToRead(unreadable.key)
+        try await circle.pass(.zero, hours, hours)
+        let slow = circle.holders[2].context.keys.id
+        circle.fabric.intercept {
+            $0.kind == .answer(.announce) && $0.node == slow ? .delay(.milliseconds(milliseconds)) : .pass
+        }
+        try await circle.repair.given.tend(for: circle.owner)
+        #expect(try await circle.state(of: unreadable.chunk, at: 2) == .valid)
+    }
+
     @Test func aRestoreFindsARestoredCopyWithoutWaitingForTheLostHolders() async throws {
         let circle = try await Circle()
         for holding in try await circle.holdings(at: 0) { circle.holders[0].blobs.failToRead(holding.key) }

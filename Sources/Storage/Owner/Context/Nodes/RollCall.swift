@@ -49,14 +49,15 @@ package struct RollCall: Sendable {
         return try await run()
     }
 
+    /// - Parameter others: nodes to wait for besides those that hold something.
     /// - Throws: `FabricError` when nobody answers and the broker does not work either, `ClockIsOff` when this machine's clock
     ///   is the reason: then nothing is known of anybody.
-    package func run(asksEverybody: Bool = false) async throws -> Roll {
+    package func run(asksEverybody: Bool = false, expecting others: Set<NodeID> = []) async throws -> Roll {
         try await dropRetired()
         let (askedAt, partial) = (context.time.uptime, context.partialBroadcasts)
         let holding = Set(try await context.catalog.nextAudits().keys)
         // Who was given up has nothing that counts, and may be back.
-        let expected = holding.union(try await recentlyGivenUp())
+        let expected = holding.union(try await recentlyGivenUp()).union(others)
         let before = try await context.holderGroup()
         let found = try await call(expected, of: before, asksEverybody: asksEverybody)
         var roll = Roll()
@@ -120,7 +121,9 @@ package struct RollCall: Sendable {
             found = named.answers + found.filter { !heard.contains($0.node) }
             missing.subtract(named.offline)
         } else {
-            found = try await discovery.holders(expecting: expected)
+            // A new holder may always answer after the known ones. Status waits for the first call, which stays short.
+            let waitsForNewcomers = asksEverybody || isRoutine && context.hasCalledRoll
+            found = try await discovery.holders(expecting: waitsForNewcomers ? [] : expected)
         }
         missing.subtract(found.map(\.node))
         missing.subtract(await context.links?.gone(among: missing) ?? [])

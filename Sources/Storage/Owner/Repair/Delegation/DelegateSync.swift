@@ -68,10 +68,15 @@ package struct DelegateSync: Sendable {
         var news = News()
         news.unread = Set(marks.filter(\.hasNews).map(\.number))
         guard !news.unread.isEmpty else { return news }
-        let present = try await RollCall(context).run().present
+        var present = try await RollCall(context).run().present
+        var awaited = try await context.holdingNodes().union(context.attendance.retired)
         let start = context.time.uptime
         for number in news.unread.sorted() where context.time.uptime - start < Self.learningMax {
             guard case .page(let page) = try await ask(.readPage(number)) else { throw failure(nil) }
+            // A holder that has nothing but restored copies has not been waited for yet.
+            let unheard = Set(page.entries.flatMap(\.added)).subtracting(present).subtracting(awaited)
+            if !unheard.isEmpty { present.formUnion(try await RollCall(context).run(expecting: unheard).present) }
+            awaited.formUnion(unheard)
             try await learn(page, present: present, &news)
             news.unread.remove(number)
         }
