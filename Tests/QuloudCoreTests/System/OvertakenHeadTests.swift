@@ -68,5 +68,28 @@ extension SystemTests {
                 #expect(copies.kept.count == 3)
             }
         }
+
+        /// Three heads are on their way. The holders keep one, and the snapshot list of one has lost a replica.
+        @Test(arguments: 0..<3, 0..<3) func theListOfAKeptHeadIsCounted(kept: Int, weak: Int) async throws {
+            try await World.with(holders: 3) { world, _ in
+                let owner = try world.owner()
+                owner.tree.write("/home/letter", testText(2000))
+                try await owner.backup()
+                var heads: [HeadRecord] = []
+                for number in 0..<3 {
+                    heads.append(try await HistoryWriter(owner.context).write(.keep).head)
+                    if number == kept { try await HeadKeeper(owner.context).spread(heads[number]) }
+                }
+                let chunk = try #require(try owner.context.keys.content(of: heads[weak]).list.last).id
+                var replica = try #require(try await owner.catalog.replicas(of: [chunk])[chunk]?.first)
+                replica.state = .lost(.admitted, at: owner.time.now)
+                try await owner.catalog.overwrite([replica])
+
+                let survey = try await RestoreSurvey(owner.context, since: heads[0])
+                let outlook = RestoreOutlook(survey.facts(content: [:]), wanting: owner.context.settings)
+                let isNeeded = weak == kept || weak == 2
+                #expect(outlook.isProtected == !isNeeded)
+            }
+        }
     }
 }

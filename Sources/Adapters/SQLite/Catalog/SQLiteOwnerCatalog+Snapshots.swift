@@ -146,16 +146,13 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         }
     }
 
-    package func headKeepers(since first: UInt64?) throws(CatalogError) -> Set<NodeID> {
-        guard let newest = try head()?.sequence else { return [] }
-        let kept = try dictionary(
+    package func countingHeads() throws(CatalogError) -> [NodeID: UInt64] {
+        try dictionary(
             """
             SELECT k.node, k.sequence FROM head_keepers k
             JOIN nodes n ON n.id = k.node WHERE n.counting > 0 AND n.store <> 1
             """
         ) { (row) throws(DatabaseError) in (try row.id(0) as NodeID, row.bits(1)) }
-        let oldest = first ?? newest
-        return Set(kept.filter { oldest <= $0.value && $0.value <= newest }.keys)
     }
 
     package func acknowledgedHeads() throws(CatalogError) -> [NodeID: UInt64] {

@@ -174,7 +174,7 @@ package struct Backup: Sendable {
         .complete(snapshot, written.head, after: made.placement)
         return BackupResult(
             snapshot: snapshot, progress: progress, placement: made.placement,
-            headCopies: try await context.catalog.headKeepers(since: written.head.sequence).count,
+            headCopies: try await KeptHeads(context, since: written.head).holders.count,
             chunksBelowQuorum: protection.chunksBelowQuorum,
             outlook: protection.outlook, offlineHolders: protection.offlineHolders,
             idleExcludes: idleExcludes, warnings: checked?.record.warnings ?? [],

@@ -46,6 +46,7 @@ package final class OwnerContext: Sendable {
     let isReader: Bool
     package let releaseLock: ReleaseLock
     let listEncoder: SnapshotListEncoder
+    let recentHeads: RecentHeads
 
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
@@ -59,6 +60,7 @@ package final class OwnerContext: Sendable {
         destination = nil
         releaseLock = ReleaseLock()
         listEncoder = SnapshotListEncoder()
+        recentHeads = RecentHeads()
         self.keys = keys
         vaults = Vaults(keys, catalog: catalog, time: time, entropy: entropy)
         self.catalog = catalog
@@ -99,6 +101,7 @@ package final class OwnerContext: Sendable {
         isReader = scratch != nil || other.isReader
         releaseLock = other.releaseLock
         listEncoder = other.listEncoder
+        recentHeads = keys == nil ? other.recentHeads : RecentHeads()
         self.fabric = export?.fabric ?? fabric ?? other.fabric
         (links, bypass) = export == nil ? (other.links, other.bypass) : (nil, nil)
         broker = other.broker

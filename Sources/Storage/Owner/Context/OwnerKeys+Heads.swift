@@ -6,5 +6,7 @@ extension OwnerKeys {
     func content(of head: CatalogHead) throws -> HeadContent { try HeadContent(encoded: openHead(head.sealedContent)) }
 
     /// The same, after a check of the head's signature.
-    func content(of record: HeadRecord) throws -> HeadContent { try content(of: CatalogHead.verified(record.bytes)) }
+    package func content(of record: HeadRecord) throws -> HeadContent {
+        try content(of: CatalogHead.verified(record.bytes))
+    }
 }

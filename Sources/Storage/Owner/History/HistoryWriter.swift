@@ -161,6 +161,8 @@ package struct HistoryWriter: Sendable {
         let isNewest = try await context.catalog.advance(
             to: head, after: draft.previous?.mark, adding: draft.adding, forgetting: draft.forgetting, ring: ring,
             custody: draft.custody, at: context.time.now)
-        return isNewest ? Written(head: head, added: draft.adding, forgotten: draft.forgetting) : nil
+        guard isNewest else { return nil }
+        context.recentHeads.note(head)
+        return Written(head: head, added: draft.adding, forgotten: draft.forgetting)
     }
 }

@@ -66,9 +66,9 @@ extension MountedCatalog: SnapshotCatalog {
             try await inner.noteHead(sequence, keptBy: keepers, notBy: others)
         }
     }
-    func headKeepers(since first: UInt64?) async throws(CatalogError) -> Set<NodeID> {
+    func countingHeads() async throws(CatalogError) -> [NodeID: UInt64] {
         try await look()
-        return try await inner.headKeepers(since: first)
+        return try await inner.countingHeads()
     }
     func acknowledgedHeads() async throws(CatalogError) -> [NodeID: UInt64] {
         try await look()

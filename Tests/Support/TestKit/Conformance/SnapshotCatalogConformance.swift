@@ -210,7 +210,7 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try await catalog.noteHead(.max, keptBy: [.numbered(5)], notBy: [])
         try await isKept(by: [5], "nodes that keep it now")
         try require(
-            try await catalog.headKeepers(since: 1), is: [.numbered(5), .numbered(7)], "nodes that keep either head")
+            try await catalog.countingHeads(), is: [.numbered(5): .max, .numbered(7): 1], "the heads that count")
         try await catalog.noteHead(1, keptBy: [.numbered(5)], notBy: [])
         try await isKept(by: [5], "nodes that keep it, after a late confirmation of the first")
         try await catalog.noteHead(1, keptBy: [], notBy: [.numbered(5)])

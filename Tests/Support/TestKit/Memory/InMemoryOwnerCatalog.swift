@@ -317,12 +317,10 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
         }
     }
 
-    package func headKeepers(since first: UInt64?) async throws(CatalogError) -> Set<NodeID> {
+    package func countingHeads() async throws(CatalogError) -> [NodeID: UInt64] {
         state.withLock { state in
             let counting = Set(state.allCounting.map(\.node)).filter { state.roles[$0] != .extra }
-            guard let newest = state.head?.sequence else { return [] }
-            let oldest = first ?? newest
-            return counting.intersection(state.headKeepers.filter { oldest <= $0.value && $0.value <= newest }.keys)
+            return state.headKeepers.filter { counting.contains($0.key) }
         }
     }
 

@@ -121,11 +121,10 @@ package protocol SnapshotCatalog: Sendable {
     /// Notes what nodes said of the head with this number: which keep it, and which do not.
     /// Answers may come late, so what is noted of a newer head stays.
     func noteHead(_ sequence: UInt64, keptBy keepers: Set<NodeID>, notBy others: Set<NodeID>) async throws(CatalogError)
-    /// The nodes that said last that they keep the newest head, and have counting replicas.
-    /// - Parameter first: the number from which earlier heads count too.
-    func headKeepers(since first: UInt64?) async throws(CatalogError) -> Set<NodeID>
     /// The number of the head that each node said last that it keeps.
     func acknowledgedHeads() async throws(CatalogError) -> [NodeID: UInt64]
+    /// The same for the nodes that have counting replicas, without extra stores.
+    func countingHeads() async throws(CatalogError) -> [NodeID: UInt64]
     func add(_ mailbox: MailboxRecord) async throws(CatalogError)
     /// Newest first.
     func mailboxes() async throws(CatalogError) -> [MailboxRecord]
@@ -147,7 +146,12 @@ extension SnapshotCatalog {
     /// Those of finished backups. Only they count for retention, schedules and status.
     package func snapshots() async throws(CatalogError) -> [Snapshot] { try await allSnapshots().complete }
 
-    package func headKeepers() async throws(CatalogError) -> Set<NodeID> { try await headKeepers(since: nil) }
+    /// The nodes that said last that they keep the newest head, and have counting replicas.
+    package func headKeepers() async throws(CatalogError) -> Set<NodeID> {
+        let kept = try await countingHeads()
+        let newest = try await head()?.sequence
+        return Set(kept.filter { $0.value == newest }.keys)
+    }
 
     /// The same where key ring and custody log stay as they are.
     package func advance(

@@ -122,7 +122,7 @@ package struct Discovery: Sendable {
     }
 
     /// The nodes that were here lately, if there are enough of them: when all of them have answered, waiting for others would
-    /// only cost time. Who is new and slow is met by the daemon, which looks around every hour.
+    /// only cost time. Who is new and slow is met by the daemon, which looks around regularly.
     func expected() async throws -> Set<NodeID> {
         let nodes = try await seenLately()
         return nodes.count >= context.settings.places ? nodes : []

@@ -123,12 +123,17 @@ extension OwnerContext {
         if let record = stores[store]?.record { try await keep(record, of: store.description) }
     }
 
-    /// - Parameter first: the number from which earlier heads count too.
-    package func storesWithNewestHead(orSince first: UInt64? = nil) async throws(CatalogError) -> Set<NodeID> {
-        guard !stores.isEmpty, let newest = try await catalog.head()?.sequence else { return [] }
-        let oldest = first ?? newest
-        let kept = try await catalog.acknowledgedHeads().filter { oldest <= $0.value && $0.value <= newest }
-        return Set(stores.all.filter { $0.store.role != nil && kept[$0.id] != nil }.map(\.id))
+    /// The number of the head that each store in use keeps.
+    func headsAtStores() async throws(CatalogError) -> [NodeID: UInt64] {
+        guard !stores.isEmpty else { return [:] }
+        return try await catalog.acknowledgedHeads().filter { stores[$0.key]?.store.role != nil }
+    }
+
+    package func storesWithNewestHead() async throws(CatalogError) -> Set<NodeID> {
+        let kept = try await headsAtStores()
+        guard !kept.isEmpty else { return [] }
+        let newest = try await catalog.head()?.sequence
+        return Set(kept.filter { $0.value == newest }.keys)
     }
 
     /// A node without a network has to wait for one of its stores.

@@ -35,19 +35,14 @@ package struct CopyCounter: Sendable {
     /// The catalog head, the snapshot list and the custody log: where a recovery begins.
     /// - Parameter first: the oldest head that will do; by default only the newest does.
     package func historyCensus(since first: HeadRecord? = nil) async throws -> CopyCensus {
+        let kept = try await KeptHeads(context, since: first)
         var chunks = try await context.historyChunks()
-        let keepers = try await headKeepers(since: first?.sequence)
-        // While the newest head is on its way, a recovery may begin with the earlier list.
-        if let first, try await headKeepers(since: nil) != keepers {
-            chunks += try context.keys.content(of: first).list
-        }
+        // While the newest head is on its way, a recovery may begin with the list of an earlier one.
+        for head in kept.heads { chunks += try context.keys.content(of: head).list }
         var census = try await census(of: chunks)
+        let keepers = kept.holders.union(kept.stores)
         census[CopyCount(headKeepers: keepers, wanted: context.settings.historyCopies, holders), default: 0] += 0
         return census
-    }
-
-    private func headKeepers(since first: UInt64?) async throws -> Set<NodeID> {
-        try await context.catalog.headKeepers(since: first).union(context.storesWithNewestHead(orSince: first))
     }
 
     /// How many chunks with a copy on `node` could not be restored from the holders that are not offline.
