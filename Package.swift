@@ -283,7 +283,9 @@ let package = Package(
             ]),
         .testTarget(
             name: "QuloudNATSTests",
-            dependencies: ["QuloudCore", "QuloudCrypto", "QuloudNATS", "QuloudOwner", "QuloudSystem", "QuloudTestKit"]),
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudNATS", "QuloudOwner", "QuloudSystem", "QuloudTLS", "QuloudTestKit",
+            ]),
         .testTarget(
             name: "QuloudS3Tests",
             dependencies: ["QuloudCore", "QuloudCrypto", "QuloudS3", "QuloudSystem", "QuloudTestKit"]),

@@ -42,7 +42,7 @@ package final class NATSConnection: Sendable {
     package var state: NATSState { core.events.state }
 
     /// This machine's address as the broker saw it at the last connect or reconnect.
-    package var clientIP: String? { state.clientIP }
+    package var clientIP: String? { state.server?.clientIP }
 
     /// What happens from now on; the newest 64 events are kept for a slow reader.
     package func events() -> AsyncStream<NATSEvent> { core.events.listen().stream }

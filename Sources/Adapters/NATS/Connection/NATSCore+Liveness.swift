@@ -17,13 +17,8 @@ extension NATSCore {
         throw NATSError(cause.kind, operation, subject)
     }
 
-    /// Takes note of the socket and the address of a connection that has just been made. On the queue.
+    /// Takes note of the socket of a connection that has just been made. On the queue.
     func adopt(_ connection: OpaquePointer) {
-        var text: UnsafeMutablePointer<CChar>?
-        let status = natsConnection_GetClientIP(connection, &text)
-        let clientIP: String? = status == NATS_OK ? text.map { String(cString: $0) } : nil
-        free(text)
-        events.update { $0.clientIP = clientIP }
         let found = Self.findSocket(of: connection)
         found?.prepareForLoss()
         socket.withLock { current in

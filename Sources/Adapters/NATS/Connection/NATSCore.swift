@@ -271,6 +271,7 @@ final class NATSCore: @unchecked Sendable {
                 let server = try? InfoProbe.greet(address, timeout: .seconds(2))
             else { return }
             events.update { $0.server = server }
+            events.send(.greeted)
         }
     }
 

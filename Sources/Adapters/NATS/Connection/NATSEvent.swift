@@ -6,6 +6,8 @@ package enum NATSEvent: Sendable, Equatable {
     /// The link is down; the connection tries to come back by itself.
     case disconnected(NATSError)
     case reconnected
+    /// `NATSState.server` has been renewed, a moment after a connect or reconnect.
+    case greeted
     /// Closed by this process; nothing follows.
     case closed
     /// A bounded subscription or inbox dropped messages: how many since its beginning (told at 1, 2, 4, 8 …).
@@ -25,8 +27,6 @@ package struct NATSState: Sendable, Equatable {
     package var link = Link.connecting
     /// What the server said of itself at the last (re)connect.
     package var server: NATSServerInfo?
-    /// This machine's address as the server saw it at the last (re)connect.
-    package var clientIP: String?
     package var lastError: NATSError?
     /// Since when the server has refused the credentials of a connection that it had accepted before.
     package var refusedSince: ContinuousClock.Instant?

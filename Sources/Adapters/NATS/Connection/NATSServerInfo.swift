@@ -14,6 +14,9 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
     package let tlsVerify: Bool
     /// The name of the cluster that it belongs to, if it does.
     package let cluster: String?
+    /// This machine's address. A forwarder can correct it only in the greeting before TLS. libnats overwrites it with
+    /// later greetings, which name the forwarder, so its value is of no use.
+    let clientIP: String?
 
     /// Quloud has set its cluster up, so the other servers are near.
     var isInManagedCluster: Bool { cluster?.hasPrefix(ClusterPlan.namePrefix) == true }
@@ -27,6 +30,7 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
         case tlsAvailable = "tls_available"
         case tlsVerify = "tls_verify"
         case cluster
+        case clientIP = "client_ip"
     }
 
     package init(from decoder: any Decoder) throws {
@@ -39,6 +43,7 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
         tlsAvailable = try values.decodeIfPresent(Bool.self, forKey: .tlsAvailable) ?? false
         tlsVerify = try values.decodeIfPresent(Bool.self, forKey: .tlsVerify) ?? false
         cluster = try values.decodeIfPresent(String.self, forKey: .cluster)
+        clientIP = try values.decodeIfPresent(String.self, forKey: .clientIP)
     }
 
     /// Parses one `INFO {…}` line; nil when it is something else.

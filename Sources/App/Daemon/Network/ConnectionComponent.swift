@@ -159,6 +159,7 @@ struct ConnectionComponent: Component {
         if isAway { noteBack() }
         for await event in events {
             if case .reconnected = event { noteBack() }
+            if case .greeted = event { network.reachability.note(seenByBroker: control.connection.clientIP) }
             guard case .disconnected(let error) = event else { continue }
             network.links?.noteRelay(isAway: true)
             guard lostAt == nil, environment.isDaemon else { continue }
