@@ -195,6 +195,18 @@ def cluster_lan(internet):
             garden.namespaces.shell("nft delete table inet wall")
         await_whole(*machines)
 
+    def a_co_host_that_the_broker_host_cannot_reach_says_so():
+        attic.namespaces.shell("nft add table inet wall; nft add chain inet wall in '{ type filter hook input "
+                               f"priority 0; ip saddr {hub.address} tcp dport {ROUTE_PORT} drop; }}'")
+        try:
+            for machine in hub, attic:
+                eventually(f"{machine.name} names the missing route",
+                           lambda one=machine: "no route from the broker host" in str(findings(one)))
+                machine.sudo("quloud hub status", 3)
+        finally:
+            attic.namespaces.shell("nft delete table inet wall")
+        await_whole(*machines)
+
     def the_cluster_outlives_a_new_router_without_avahi():
         hub.home.change_subnet("10.7.0")
         for machine in machines:
@@ -205,6 +217,7 @@ def cluster_lan(internet):
         back_up(garden).restore()
 
     yield co_hosts_that_cannot_see_each_other_say_so_and_get_all_copies
+    yield a_co_host_that_the_broker_host_cannot_reach_says_so
     yield the_cluster_outlives_a_new_router_without_avahi
 
 

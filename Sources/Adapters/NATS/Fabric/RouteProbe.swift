@@ -1,6 +1,6 @@
 import QuloudCore
 
-/// Finds the co-hosts to whose servers this one's has no route, although the broker host's has.
+/// Finds the routes that a co-host's server lacks.
 ///
 /// A message crosses only one route. Streams keep working in such a cluster, but the clients of the two servers cannot
 /// hear each other. Each co-host therefore answers on its own server, and asks the others there.
@@ -18,6 +18,7 @@ package actor RouteProbe {
         self.host = StandingConnection(to: host)
     }
 
+    /// The co-hosts to whose servers this one's has no route, although the broker host's has.
     package func unrouted(among others: [NodeID]) async -> [NodeID] {
         guard let near = try? await own.connection(), !isClosed else { return [] }
         if answering?.connection !== near {
@@ -31,6 +32,16 @@ package actor RouteProbe {
         return found
     }
 
+    /// Whether the broker host's server is in this one's cluster and responds, but cannot reach this node.
+    package func lacksRouteFromHost() async -> Bool {
+        guard let near = answering?.connection, await Self.answers(node, over: near) else { return false }
+        guard let far = try? await host.connection(), !isClosed else { return false }
+        guard far.state.server?.cluster == near.state.server?.cluster else { return false }
+        // The longer wait keeps a slow line from passing for a missing route.
+        guard await !Self.answers(node, over: far, within: .seconds(5)) else { return false }
+        return (try? await far.flush(timeout: .seconds(2))) != nil
+    }
+
     package func close() async {
         isClosed = true
         answering.take()?.task.cancel()
@@ -40,8 +51,10 @@ package actor RouteProbe {
 
     private static func subject(of node: NodeID) -> String { "_INBOX.\(FabricPermissions.inbox(of: node)).route" }
 
-    private static func answers(_ node: NodeID, over connection: NATSConnection) async -> Bool {
-        (try? await connection.request(subject(of: node), payload: [1], timeout: .seconds(2))) != nil
+    private static func answers(
+        _ node: NodeID, over connection: NATSConnection, within timeout: Duration = .seconds(2)
+    ) async -> Bool {
+        (try? await connection.request(subject(of: node), payload: [1], timeout: timeout)) != nil
     }
 
     private static func answer(as node: NodeID, on connection: NATSConnection) async throws(NATSError) {

@@ -100,6 +100,7 @@ actor CoHostServer: CoHostMachine {
     }
 
     func unrouted(among others: [NodeID]) async -> [NodeID] { await probe?.unrouted(among: others) ?? [] }
+    func lacksRouteFromHost() async -> Bool { await probe?.lacksRouteFromHost() ?? false }
 
     func avoidOwnServer(_ avoids: Bool) { routes?.avoidPreferred(avoids) }
 

@@ -12,6 +12,7 @@ package actor CoHostService {
     private var failure: String?
     /// The co-hosts to which the running server has no route.
     private var unrouted: [NodeID] = []
+    private var lacksRouteFromHost = false
     private(set) var version: String?
     private let machine: any CoHostMachine
     private let context: MembershipContext
@@ -27,6 +28,9 @@ package actor CoHostService {
 
     /// How `problem` begins while routes are missing.
     static let noRoute = "no route to "
+    static let noRouteFromHost = "no route from the broker host"
+    /// The routes of a server that has just started come one after the other.
+    private static let missesMax = 3
     private static let pause: Duration = .seconds(3)
     private static let renewAfter: Duration = .seconds(30 * 86_400)
 
@@ -39,7 +43,9 @@ package actor CoHostService {
     }
 
     var problem: String? {
-        guard failure == nil, !unrouted.isEmpty else { return failure }
+        guard failure == nil else { return failure }
+        if lacksRouteFromHost, let record { return "\(Self.noRouteFromHost) to port \(record.routePort)" }
+        guard !unrouted.isEmpty else { return nil }
         return Self.noRoute
             + unrouted.map { context.friends.name(of: $0) ?? $0.short }.joined(separator: ", ")
     }
@@ -129,7 +135,9 @@ package actor CoHostService {
     @inline(never)
     private func draft(_ old: OfferRecord, seenAs seen: String?) throws -> Draft {
         var new = old
-        if !new.isFixed { new.host = try ownHost(keeping: old.host, seenAs: seen) }
+        if !new.isFixed {
+            new.host = OfferedHost.choose(from: try machine.ownAddresses(), last: old.host, seen: seen)
+        }
         guard let address = new.address, let fabricKey = Bytes32(hex: new.fabricKey) else {
             throw Failure(
                 .usage,
@@ -164,23 +172,18 @@ package actor CoHostService {
         if new.plan != draft.record.plan { plans.set(new.plan) }
     }
 
-    /// A new address restarts the cluster, so the current one stays for as long as the machine has it.
-    private func ownHost(keeping current: String, seenAs seen: String?) throws -> String {
-        let own = try machine.ownAddresses()
-        let candidates = [current, seen ?? ""].compactMap { IPAddress(literal: $0) }
-        let found = candidates.first { own.contains($0) || $0.scope == .loopback }
-        return (found ?? own.first)?.description ?? current
-    }
-
     /// Without a route to another co-host, this node reaches that one only through the broker host's server.
     private func watchRoutes() async {
         var misses: [NodeID: Int] = [:]
+        var hostMisses = 0
         while await context.pause(Self.pause) {
+            // Only reported: the broker host's server may be cut off from the majority, and is then no refuge.
+            hostMisses = await machine.lacksRouteFromHost() ? hostMisses + 1 : 0
+            lacksRouteFromHost = hostMisses >= Self.missesMax
             let others = record?.verifiedPlan?.coHosts.map(\.node).filter { $0 != context.keys.id } ?? []
             let missing = await machine.unrouted(among: others)
             for other in others { misses[other] = missing.contains(other) ? misses[other, default: 0] + 1 : nil }
-            // The routes of a server that has just started come one after the other.
-            let lasting = missing.filter { misses[$0, default: 0] >= 3 }
+            let lasting = missing.filter { misses[$0, default: 0] >= Self.missesMax }
             guard lasting != unrouted, !Task.isCancelled else { continue }
             unrouted = lasting
             await machine.avoidOwnServer(!lasting.isEmpty)

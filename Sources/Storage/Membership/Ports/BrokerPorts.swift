@@ -71,6 +71,8 @@ package protocol CoHostMachine: Sendable {
 
     /// The co-hosts that answer through the broker host's server, but not through this node's.
     func unrouted(among others: [NodeID]) async -> [NodeID]
+    /// The broker host's server runs in this cluster, but has no route to this node's.
+    func lacksRouteFromHost() async -> Bool
     /// Has the node's roles use the broker host's server instead of their own.
     func avoidOwnServer(_ avoids: Bool) async
 

@@ -88,7 +88,7 @@ package struct Hosting: Sendable {
             }
         }
         for index in status.hosts.indices where status.hosts[index].state == .online {
-            if status.hosts[index].lacksRoute {
+            if status.hosts[index].lacksRoute || status.hosts[index].lacksRouteFromHost {
                 status.hosts[index].state = .behind
             } else {
                 status.hosts[index].problem = nil

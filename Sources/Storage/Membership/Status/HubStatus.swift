@@ -9,10 +9,11 @@ package struct HubStatus: Codable, Sendable, Equatable {
         package var state: ClusterHealth.State
         /// The version of its nats-server, if this node knows it.
         package var version: String?
-        /// Why its server does not run, or to which co-hosts it has no route, if this node knows it.
+        /// Why its server does not run, or which routes it lacks, if this node knows it.
         package var problem: String?
 
         package var lacksRoute: Bool { problem?.hasPrefix(CoHostService.noRoute) == true }
+        var lacksRouteFromHost: Bool { problem?.hasPrefix(CoHostService.noRouteFromHost) == true }
 
         package init(name: String, node: NodeID, address: String, state: ClusterHealth.State = .unknown) {
             (self.name, self.node, self.address, self.state) = (name, node.description, address, state)

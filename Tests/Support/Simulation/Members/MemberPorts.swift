@@ -101,6 +101,7 @@ struct SimulatedMemberPorts: HostConnection, ClusterObserver, BrokerVisitor, CoH
     func ownAddresses() -> [IPAddress] { [IPAddress(literal: ip)].compactMap(\.self) }
     func connect() -> String? { ip }
     func unrouted(among others: [NodeID]) -> [NodeID] { [] }
+    func lacksRouteFromHost() -> Bool { false }
     func avoidOwnServer(_ avoids: Bool) {}
     func runs(in cluster: String?) -> Bool { isServing && brokers.servers.value[coHostAddress]?.cluster == cluster }
     func stop(isForGood: Bool) { brokers.servers.update { $0[coHostAddress] = nil } }
