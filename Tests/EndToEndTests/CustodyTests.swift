@@ -19,7 +19,8 @@ import Testing
             var hashes: [String] = []
             for version in 1...3 {
                 try fleet.folder.write("docs/letter", "version \(version)")
-                #expect(try await owner.run("backup", "docs").exit == .code(0))
+                let backup = try await owner.run("backup", "docs")
+                #expect(backup.exit == .code(0), "\(backup)")
                 let pointer = try await owner.run("pointer", "show", "docs", "--json").object(PointerReport.self)
                 #expect(pointer.version == UInt64(version) && pointer.previous == hashes.last)
                 hashes.append(pointer.hash)

@@ -55,7 +55,8 @@ import Testing
         try await Fleet.with(holders: 2, quorum: 2) { fleet in
             let documents = try Documents(at: fleet.folder.path + "/documents", megabytes: 6)
             let original = try description(of: documents.path)
-            #expect(try await fleet.owner.run("backup", documents.path).exit == .code(0))
+            let backup = try await fleet.owner.run("backup", documents.path)
+            #expect(backup.exit == .code(0), "\(backup)")
             #expect(try await fleet.owner.run("config", "set", "pieces", "2 of 3").exit == .code(0))
             let refused = try await fleet.owner.run("convert", "--yes")
             #expect(refused.exit == .code(1) && "\(refused)".contains("need 3 holders"), "\(refused)")
