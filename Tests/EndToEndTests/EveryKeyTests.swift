@@ -20,7 +20,8 @@ import Testing
     ]
 
     @Test func eachKeyAppliesOrSaysWhyNotAndTheBackupGoesOn() async throws {
-        try await Pair.with { pair in
+        // More than the slow set can send within the time limit, so the backup outlasts the changes on any machine.
+        try await Pair.with(megabytes: 60) { pair in
             let values = try Self.values(in: pair)
             let keys = ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys)
             var backup = try await pair.beginSlowBackup()

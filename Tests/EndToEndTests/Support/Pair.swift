@@ -15,8 +15,8 @@ struct Pair {
     var settings: Settings
 
     /// The host's set `slow` is `documents`. It sends 20 kB a second, and notes each start in `starts`.
-    static func with(_ body: (Pair) async throws -> Void) async throws {
-        let pair = try Pair(try TestFolder())
+    static func with(megabytes: Int = 20, _ body: (Pair) async throws -> Void) async throws {
+        let pair = try Pair(try TestFolder(), megabytes: megabytes)
         var outcome: Result<Void, any Error> = .success(())
         do {
             try await pair.start()
@@ -27,11 +27,11 @@ struct Pair {
         try outcome.get()
     }
 
-    private init(_ folder: TestFolder) throws {
+    private init(_ folder: TestFolder, megabytes: Int) throws {
         self.folder = folder
         host = Node("host", in: folder, [:])
         member = Node("member", in: folder, Broker.everywhere)
-        let documents = try Documents(at: folder.path + "/documents", megabytes: 20)
+        let documents = try Documents(at: folder.path + "/documents", megabytes: megabytes)
         settings = [
             "node.data_dir": "'\(host.data)'", "node.name": "'host'", "broker.public_host": "'127.0.0.1'",
             "links.lan_discovery": "false", "holder.allow_unsafe_filesystem": "true", "holder.reserve_free": "'1 MiB'",
