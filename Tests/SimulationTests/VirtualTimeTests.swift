@@ -22,7 +22,10 @@ import Testing
 
     @Test func aTaskThatSleepsByTheRealClockFailsItsTest() async {
         await #expect(throws: VirtualScheduler.Escape.self) {
-            try await VirtualScheduler.run { try await Task.sleep(for: .milliseconds(1)) }
+            try await VirtualScheduler.run {
+                // On a busy machine, one sleep can end before its task is suspended, and then the task never leaves.
+                for _ in 1...100 { try await Task.sleep(for: .milliseconds(1)) }
+            }
         }
     }
 }
