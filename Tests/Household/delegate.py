@@ -68,6 +68,13 @@ def pieces(internet):
     def given():
         return laptop.json("quloud delegate")[0]["given"][0]
 
+    def accounted_for():
+        """A holder refuses a chunk whose surplus replica is in its trash, and garden must then report that chunk."""
+        stores = [peers.status(machine)["holder"] for machine in absence.survivors]
+        trashed = sum(store["trashedChunks"] for store in stores)
+        reported = sum(held["unrepaired"] for held in garden.json("quloud delegate")[0]["held"])
+        return sum(store["chunks"] for store in stores) - trashed + min(trashed, reported)
+
     def the_owner_has_to_choose_it():
         laptop.sudo("quloud delegate add garden").says("not repaired without `quloud delegate add garden --rebuild-pieces`")
         laptop.sudo("quloud delegate add garden --rebuild-pieces").says("it may rebuild erasure-coded pieces")
@@ -77,11 +84,14 @@ def pieces(internet):
         # Revoking the first token writes to the custody log after the new list has been sent.
         laptop.sudo("quloud heal")
         eventually("garden has the newest list", lambda: given()["isCurrent"])
-        wanted = stored([absence.hub, garden, attic, shed])
+        # The owner's count, because the holders' includes surplus replicas.
+        owner = peers.status(laptop)["owner"]
+        wanted = owner["valid"] + owner["unproved"] + owner["suspect"]
+        expect(wanted > stored([shed]) > 0, f"the owner counts {wanted} replicas, of which shed has some")
         laptop.stop()
         shed.kill()
         shed.destroy()
-        eventually("every piece and copy is back", lambda: stored(absence.survivors) >= wanted)
+        eventually("every piece and copy is back", lambda: accounted_for() >= wanted)
 
     def the_owner_restores_from_them():
         laptop.sudo("quloud config set audit.grace 3d")
