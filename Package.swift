@@ -9,7 +9,7 @@ func debianLibrary(_ name: String, pkgConfig: String? = nil, package: String) ->
 }
 
 // The targets are the walls of the hexagon: arrows point inwards, and the compiler refuses the wrong import.
-// docs/internals/architecture.md tells what lives where.
+// docs/contributing/architecture.md tells what lives where.
 let package = Package(
     name: "quloud",
     products: [.executable(name: "quloud", targets: ["quloud"])],
@@ -406,7 +406,7 @@ if Context.environment["QULOUD_TEST_TARGETS"] == "vectors" {
     package.products = []
 }
 
-/// The optimizer takes two thirds of a build, so only the data path gets it: docs/internals/toolchain.md.
+/// The optimizer takes two thirds of a build, so only the data path gets it: docs/contributing/toolchain.md.
 func optimization(of target: Target) -> [String] {
     let offTheDataPath = [
         "quloud", "QuloudDaemon", "QuloudPage", "QuloudPresentation", "QuloudSharing", "QuloudJobs", "QuloudWorker",
@@ -436,7 +436,7 @@ for target in package.targets where [.regular, .executable, .test].contains(targ
         .enableUpcomingFeature("MemberImportVisibility"),
         .treatAllWarnings(as: .error),
     ]
-    // Across blocks, LLVM's dead-store elimination loses results of async functions: docs/internals/toolchain.md.
+    // Across blocks, LLVM's dead-store elimination loses results of async functions: docs/contributing/toolchain.md.
     // scripts/lost-stores looks at what it would do.
     if Context.environment["QULOUD_LOST_STORES"] == nil {
         target.swiftSettings?.append(.unsafeFlags(["-Xllvm", "-dse-memoryssa-otherbb-cost=1000000"]))

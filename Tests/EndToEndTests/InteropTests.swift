@@ -4,7 +4,7 @@ import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
-/// A member written in another language, from docs/protocol alone, in one fabric with nodes of ours.
+/// A member written in another language, from docs/spec/protocol alone, in one fabric with nodes of ours.
 @Suite struct InteropTests {
     @Test(.timeLimit(.minutes(10))) func aPythonMemberBacksUpHoldsAndRecovers() async throws {
         let folder = URL(fileURLWithPath: Checkout.path("Tests/Interop"))

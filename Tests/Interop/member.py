@@ -1,4 +1,4 @@
-"""A member of a Quloud fabric, written from docs/protocol/ alone."""
+"""A member of a Quloud fabric, written from docs/spec/protocol/ alone."""
 
 import argparse
 import sys

@@ -1,5 +1,5 @@
 /* The life of one chunk: an owner, two honest holders, a broker that forgets, reorders, duplicates and swaps, a
-   hostile member, and clocks that jump. docs/internals/simulation.md tells what was searched;
+   hostile member, and clocks that jump. docs/contributing/simulation.md tells what was searched;
    scripts/model searches.
 
    The unit of time is a day: leases and the trash last for days, while tickets, questions and what the broker holds

@@ -1,5 +1,5 @@
 /* The history of an owner: its machine, a second one with the same key that runs an old copy of the catalog, two
-   honest holders, and a broker that loses, delays, reorders and repeats. docs/internals/simulation.md tells
+   honest holders, and a broker that loses, delays, reorders and repeats. docs/contributing/simulation.md tells
    what was searched; scripts/model searches. Nobody else can sign a head, so there is no stranger here. */
 
 /* Cures. Each can be switched off on the command line, as with -DHEADS_EXTEND=0, and must then be missed. */

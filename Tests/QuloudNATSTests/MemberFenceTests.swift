@@ -6,7 +6,8 @@ import Testing
 
 @testable import QuloudNATS
 
-/// What the broker lets a member do to others' things, role by role. docs/protocol/permissions.md has the same lines.
+/// What the broker lets a member do to others' things, role by role.
+/// docs/spec/protocol/permissions.md has the same lines.
 @Suite(.timeLimit(.minutes(10))) struct MemberFenceTests {
     struct Line: Sendable {
         let what: String
@@ -222,8 +223,8 @@ import Testing
         let table = Self.lines.map { line in
             "| \(line.what) | " + MemberRole.allCases.map { mark(line, $0) }.joined(separator: " | ") + " |"
         }
-        let text = try String(contentsOfFile: Checkout.path("docs/protocol/permissions.md"), encoding: .utf8)
-        for line in table { #expect(text.contains(line), "docs/protocol/permissions.md lacks:\n\(line)") }
+        let text = try String(contentsOfFile: Checkout.path("docs/spec/protocol/permissions.md"), encoding: .utf8)
+        for line in table { #expect(text.contains(line), "docs/spec/protocol/permissions.md lacks:\n\(line)") }
     }
 
     /// Permissions do not make a subject true: the server itself can be had to publish to it.

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Sourced after setup.sh. The one definition of each build, so that the package, the tests and the benchmarks all run the
-# same program. docs/internals/testing.md describes them.
+# same program. docs/contributing/testing.md describes them.
 
 # shellcheck disable=SC2034  # For the scripts that source this one.
 quloud_bundle=quloudPackageTests.xctest

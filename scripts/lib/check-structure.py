@@ -212,7 +212,7 @@ def check_flags():
     for target in targets:
         folder = target.get("path") or os.path.join("Tests", target["name"])
         if any(True for _ in files(folder, ".swift")) and SAFE_STORES not in json.dumps(target["settings"]):
-            find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/internals/toolchain.md")
+            find("Package.swift", 1, f"target {target['name']} lacks {SAFE_STORES}: see docs/contributing/toolchain.md")
 
 
 def check_testable():

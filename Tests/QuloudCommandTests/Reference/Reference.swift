@@ -142,7 +142,7 @@ enum Reference {
             """
             With `--json`, a command writes its result to standard output, one JSON object per line. Errors go to \
             standard error as `{"error", "hint", "code"}`, where `code` is the [exit code](exit-codes.md). \
-            The [errors of jobs](../protocol/jobs.md) also have `name`, `expected` and `found`. \
+            The [errors of jobs](../spec/protocol/jobs.md) also have `name`, `expected` and `found`. \
             The [errors of rooms and tables](room-errors.md) also have `name` and `party`.
 
             Fields whose names end in `At` are times in milliseconds since 1970-01-01 UTC. Names that end in \

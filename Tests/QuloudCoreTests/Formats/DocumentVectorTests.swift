@@ -10,7 +10,7 @@ import Testing
         var value: String
     }
 
-    private static let document = "../../../docs/protocol/vectors.md"
+    private static let document = "../../../docs/spec/protocol/vectors.md"
     private static let indent = "          "
 
     /// What the last section shows, and whatever it shows that cannot be read as a vector.

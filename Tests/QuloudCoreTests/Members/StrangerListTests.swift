@@ -81,7 +81,7 @@ import Testing
 
     @Test func workIsForOneNodeAndOneChallenge() async throws {
         let work = try await ProofOfWork.solve(SHA256.hash([1]), bits: 12, for: NodeID(SHA256.hash([2])))
-        #expect(work.nonce == 2411, "the example in docs/protocol/strangers.md")
+        #expect(work.nonce == 2411, "the example in docs/spec/protocol/strangers.md")
         #expect(work.bits(for: .numbered(2)) < 12)
         #expect(ProofOfWork(challenge: SHA256.hash([3]), nonce: work.nonce).bits(for: NodeID(SHA256.hash([2]))) < 12)
     }

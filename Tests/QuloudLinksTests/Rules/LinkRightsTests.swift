@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudLinks
 import Testing
 
-/// The table in docs/protocol/links.md.
+/// The table in docs/spec/protocol/links.md.
 @Suite struct LinkRightsTests {
     private func allowed(_ rights: LinkRights) -> Set<QuestionKind> { Set(QuestionKind.allCases.filter(rights.allows)) }
 

@@ -3,7 +3,8 @@ import Glibc
 import QuloudCore
 import QuloudSystem
 
-/// What the node asks of the restore helper. Paths are absolute. docs/internals/design/restore-helper.md has the protocol.
+/// What the node asks of the restore helper. Paths are absolute.
+/// docs/contributing/design/restore-helper.md has the protocol.
 enum HelperRequest: Codable, Sendable {
     case fence
     case begin(title: String, overwrites: Bool, tops: [RawText])

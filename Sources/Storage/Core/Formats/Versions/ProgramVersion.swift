@@ -1,4 +1,4 @@
-/// What this program calls itself, and what it speaks and stores. docs/formats.md has the history.
+/// What this program calls itself, and what it speaks and stores. docs/spec/formats.md has the history.
 package enum ProgramVersion {
     package static let text = "0.4.0"
     /// The versions of the protocol that it speaks.
