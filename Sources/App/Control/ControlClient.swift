@@ -53,27 +53,45 @@ package struct ControlClient: OperationRunner {
     /// The daemon has not read the request, so it is safe to send again.
     package static let unheard = Failure(.failed, "the daemon did not accept the command", hint: lost.hint)
 
+    private static let unexpected = Failure(
+        .failed, "the daemon sent an unexpected response",
+        hint: "restart the daemon, so that it runs the same version as this command")
+
     private static func converse<Report: Codable & Sendable & Equatable>(
         _ request: [UInt8], over socket: Int32, emit: Emit
     ) throws -> Report {
         guard ControlSocket.write(request, to: socket) else { throw unheard }
-        var reader = LineReader(socket, sizeMax: 64 << 20)
+        // The daemon has done the work by the time it answers, so no answer is too long.
+        var reader = LineReader(socket, sizeMax: .max)
         while let line = reader.next() {
             if let count = ControlSocket.blockSize(in: line) {
                 guard let bytes = reader.next(count: count) else { throw lost }
                 if let report = ByteBlock(bytes) as? Report { return report }
             }
             guard let answer = try? JSONDecoder().decode(OperationAnswer<Report>.self, from: Data(line)) else {
-                throw Failure(
-                    .failed, "the daemon sent an unexpected response",
-                    hint: "restart the daemon, so that it runs the same version as this command")
+                throw unexpected
             }
             switch answer {
             case .event(let event): emit(event)
             case .done(let report): return report
+            case .outline(let outline): return try join(outline, from: &reader)
             case .failed(let failure): throw failure
             }
         }
         throw reader.wasReset ? unheard : lost
+    }
+
+    private static func join<Report>(_ outline: Report, from reader: inout LineReader) throws -> Report {
+        guard let long = outline as? any LongReport else { throw unexpected }
+        do {
+            let whole = try long.joined {
+                guard let line = reader.next() else { throw lost }
+                return Data(line)
+            }
+            guard let report = whole as? Report else { throw unexpected }
+            return report
+        } catch is DecodingError {
+            throw unexpected
+        }
     }
 }

@@ -108,7 +108,12 @@ package final class ControlServer: Sendable {
             do {
                 let report = try await work.value
                 if let block = report as? ByteBlock { return connection.send(block: block.bytes) }
-                connection.send(Answer.done(report))
+                if let long = report as? any LongReport, long.needsBatches, let outline = long.outline as? Wanted.Report
+                {
+                    connection.send(line: try JSONEncoder().encode(Answer.outline(outline)))
+                    return try await long.batches { await connection.send(batch: $0) }
+                }
+                connection.send(line: try JSONEncoder().encode(Answer.done(report)))
             } catch {
                 // Cancelled work fails with the error of whatever it was waiting for. Work that was turned away never began.
                 let failure = Failure(explaining: error)
@@ -184,7 +189,16 @@ private final class ControlConnection: Sendable {
 
     func send(_ answer: some Encodable) {
         guard let data = try? JSONEncoder().encode(answer) else { return }
-        write([Array(data) + [UInt8(ascii: "\n")]])
+        send(line: data)
+    }
+
+    func send(line: Data) { write([Array(line) + [UInt8(ascii: "\n")]]) }
+
+    /// Keeps pace with the reader, and returns false once that is gone.
+    func send(batch: Data) async -> Bool {
+        await waitForReader()
+        send(line: batch)
+        return !broken.load(ordering: .relaxed)
     }
 
     private struct Nothing: Codable, Sendable, Equatable {}
