@@ -2,19 +2,24 @@ import Glibc
 import QuloudCore
 import QuloudSystem
 
-/// Small files that are there whole or not at all.
+/// Files that are there whole or not at all.
 package enum AtomicFile {
-    /// Writes through a temporary file in the same directory; durable when it returns. Throws `EEXIST` when there is
-    /// such a file and it is not to be replaced.
-    package static func write(
-        _ bytes: [UInt8], to path: SystemPath, permissions: UInt16 = 0o644, replacing: Bool = true
-    ) throws(Errno) {
-        let (parent, name) = path.parentAndName
-        let directory = try FileDescriptor.open(parent.forSystem, O_RDONLY | O_DIRECTORY)
-        let temporary = temporaryName(".tmp-")
-        let file = try directory.open(temporary, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, mode: 0o600)
-        do {
-            try file.write(bytes)
+    /// A temporary file in the directory of the file that it is to become.
+    package struct Draft: Sendable {
+        package let file: FileDescriptor
+        private let directory: FileDescriptor
+        private let temporary = temporaryName(".tmp-")
+        private let name: [UInt8]
+
+        package init(for path: SystemPath) throws(Errno) {
+            let (parent, name) = path.parentAndName
+            self.name = name
+            directory = try FileDescriptor.open(parent.forSystem, O_RDONLY | O_DIRECTORY)
+            file = try directory.open(temporary, O_RDWR | O_CREAT | O_EXCL | O_NOFOLLOW, mode: 0o600)
+        }
+
+        /// Durable when it returns. Throws `EEXIST` when there is such a file and it is not to be replaced.
+        package func publish(permissions: UInt16, replacing: Bool) throws(Errno) {
             // exFAT refuses every change of mode.
             if permissions != 0o600 { try file.setPermissions(permissions) }
             try file.sync()
@@ -25,11 +30,24 @@ package enum AtomicFile {
                 try directory.link(temporary, in: directory, as: name)
                 try directory.unlink(temporary)
             }
+            try directory.sync()
+        }
+
+        package func discard() { try? directory.unlink(temporary) }
+    }
+
+    /// Writes through a `Draft`.
+    package static func write(
+        _ bytes: [UInt8], to path: SystemPath, permissions: UInt16 = 0o644, replacing: Bool = true
+    ) throws(Errno) {
+        let draft = try Draft(for: path)
+        do {
+            try draft.file.write(bytes)
+            try draft.publish(permissions: permissions, replacing: replacing)
         } catch {
-            try? directory.unlink(temporary)
+            draft.discard()
             throw error
         }
-        try directory.sync()
     }
 
     /// Removes a file; durable when it returns. False when there is none.

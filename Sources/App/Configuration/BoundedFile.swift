@@ -87,6 +87,11 @@ package enum BoundedFile {
         return bytes
     }
 
+    /// The same checks, for a secret that is too large to read at once.
+    package static func openSecret(_ path: String) throws(FileReadError) -> FileDescriptor {
+        try openRegular(path) { complaint(about: $0, at: path) }
+    }
+
     /// Checks owner and mode of the file of a secret without reading it.
     package static func checkSecret(_ path: String) throws(FileReadError) {
         var status = stat()
@@ -139,9 +144,9 @@ package enum BoundedFile {
         }
     }
 
-    private static func read(
-        _ path: String, sizeMax: Int, check: (stat) -> FileReadError.Reason?
-    ) throws(FileReadError) -> [UInt8] {
+    private static func openRegular(
+        _ path: String, check: (stat) -> FileReadError.Reason?
+    ) throws(FileReadError) -> FileDescriptor {
         // Not blocking, so that a FIFO is refused instead of waited for.
         let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { throw FileReadError(path: path, reason: .system(errno)) }
@@ -150,6 +155,13 @@ package enum BoundedFile {
         guard fstat(descriptor, &status) == 0 else { throw FileReadError(path: path, reason: .system(errno)) }
         guard status.st_mode & S_IFMT == S_IFREG else { throw FileReadError(path: path, reason: .notRegular) }
         if let reason = check(status) { throw FileReadError(path: path, reason: reason) }
+        return file
+    }
+
+    private static func read(
+        _ path: String, sizeMax: Int, check: (stat) -> FileReadError.Reason?
+    ) throws(FileReadError) -> [UInt8] {
+        let file = try openRegular(path, check: check)
         do throws(Errno) {
             return try file.readToEnd(sizeMax: sizeMax)
         } catch {

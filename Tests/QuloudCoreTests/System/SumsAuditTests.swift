@@ -66,17 +66,33 @@ extension SystemTests {
                 owner.tree.fillHome()
                 try await owner.backup()
                 let chunks = try await owner.replicaMap().count
-                let card = try await AuditCard(of: owner.context).encoded
+                let bytes = Shared<[UInt8]>([])
+                let card = Self.token(in: bytes)
+                #expect(try await card.write(of: owner.context).chunkCount == chunks)
                 let holding = try #require(try await holders[0].holdings().first { $0.state == .stored })
                 holders[0].blobs.tamper(with: holding.key) { $0[$0.count - 1] ^= 1 }
-                let outcomes = try await CardAudit(AuditCard(encoded: card), by: owner.context).run()
+                let outcomes = try await CardAudit(card, by: owner.context).run()
                 #expect(outcomes.values.reduce(0) { $0 + $1.proved } == 3 * chunks - 1)
                 #expect(outcomes.values.flatMap(\.lost) == [holding.chunk] && outcomes[holders[0].id]?.lost.count == 1)
                 holders[1].connection.setCut(true)
-                let later = try await CardAudit(AuditCard(encoded: card), by: owner.context).run()
+                let later = try await CardAudit(card, by: owner.context).run()
                 #expect(later[holders[1].id]?.open ?? 0 > 0 && later[holders[1].id]?.lost.isEmpty == true)
-                for count in [0, 3, 40, card.count - 1] {
-                    #expect(throws: WireError.self) { try AuditCard(encoded: Array(card.prefix(count))) }
+                let whole = bytes.value
+                for damaged in [0, 3, 40, whole.count - 1].map({ Array(whole.prefix($0)) }) + [whole + [0]] {
+                    await #expect(throws: WireError.self) {
+                        try await Self.token(in: Shared(damaged)).read { _, _ in }
+                    }
+                }
+            }
+        }
+
+        /// Its blocks end in the middle of records, as those of a large file do.
+        private static func token(in bytes: Shared<[UInt8]>) -> AuditCardFile {
+            AuditCardFile { offset, count in
+                Array(bytes.value.dropFirst(Int(offset)).prefix(min(count, 1001)))
+            } write: { block, offset in
+                bytes.withLock {
+                    $0.replaceSubrange(Int(offset)..<min($0.count, Int(offset) + block.count), with: block)
                 }
             }
         }

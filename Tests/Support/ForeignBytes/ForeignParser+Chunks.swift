@@ -21,7 +21,13 @@ extension ForeignParser {
         for _ in 0..<2 { writer.put(ForeignKeys.requestHash) }
         return [writer.bytes]
     } parse: { bytes in
-        .canonical(try AuditCard(encoded: bytes).encoded, bytes)
+        var parser = AuditCardParser()
+        let chunks =
+            try parser.feed(Array(bytes.prefix(bytes.count / 2))) + parser.feed(Array(bytes[(bytes.count / 2)...]))
+        var writer = WireWriter()
+        try parser.finish().write(to: &writer)
+        for chunk in chunks { chunk.write(to: &writer) }
+        return .canonical(writer.bytes, bytes)
     }
 
     /// The input is the size the manifest states, 4 bytes, and a payload; it is sealed as an owner would.

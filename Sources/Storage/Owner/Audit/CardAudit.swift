@@ -12,14 +12,16 @@ package struct CardAudit: Sendable {
         package var open = 0
         /// The open copies were not asked for: the broker is away, and the node has no link.
         package var isUnasked = false
+        /// It has let a question go by, and is asked nothing more.
+        fileprivate var isSilent = false
     }
 
-    private let card: AuditCard
+    private let file: AuditCardFile
     /// Of the node that asks.
     private let context: OwnerContext
     private static let bytesMax = 64 << 20
 
-    package init(_ card: AuditCard, by context: OwnerContext) { (self.card, self.context) = (card, context) }
+    package init(_ file: AuditCardFile, by context: OwnerContext) { (self.file, self.context) = (file, context) }
 
     private struct Copy: Sendable {
         let chunk: AuditCard.Chunk
@@ -27,18 +29,31 @@ package struct CardAudit: Sendable {
         var part: ProofSums.Part { chunk.part }
     }
 
+    /// - Throws: `WireError` if the file is no token.
     package func run() async throws -> [NodeID: Outcome] {
-        var places: [NodeID: [Copy]] = [:]
-        for chunk in card.chunks {
-            for copy in chunk.copies { places[copy.node, default: []].append(Copy(chunk: chunk, key: copy.key)) }
+        var outcomes: [NodeID: Outcome] = [:]
+        try await file.read { card, chunks in
+            var places: [NodeID: [Copy]] = [:]
+            for chunk in chunks {
+                for copy in chunk.copies { places[copy.node, default: []].append(Copy(chunk: chunk, key: copy.key)) }
+            }
+            let asked = try await Array(places).concurrently { [outcomes] node, copies in
+                (node, try await ask(node, for: copies, of: card, after: outcomes[node, default: Outcome()]))
+            }
+            outcomes.merge(asked) { $1 }
         }
-        let outcomes = try await Array(places).concurrently { ($0.key, try await ask($0.key, for: $0.value)) }
-        return Dictionary(uniqueKeysWithValues: outcomes)
+        return outcomes
     }
 
-    /// Batch by batch. A node that lets one go by is asked nothing more.
-    private func ask(_ node: NodeID, for copies: [Copy]) async throws -> Outcome {
-        var outcome = Outcome()
+    /// Batch by batch.
+    private func ask(_ node: NodeID, for copies: [Copy], of card: AuditCard, after earlier: Outcome) async throws
+        -> Outcome
+    {
+        var outcome = earlier
+        guard !outcome.isSilent else {
+            outcome.open += copies.count
+            return outcome
+        }
         var waiting = Dictionary(grouping: copies, by: \.chunk.epoch).values.flatMap(Self.batches)
         while let batch = waiting.popLast() {
             try Task.checkCancellation()
@@ -53,6 +68,7 @@ package struct CardAudit: Sendable {
             }
             guard let answer = response, let sums = answer.sums else {
                 outcome.open += batch.count + waiting.reduce(0) { $0 + $1.count }
+                outcome.isSilent = true
                 break
             }
             let proved = batch.filter { answer.isProof(of: $0.part.id) }

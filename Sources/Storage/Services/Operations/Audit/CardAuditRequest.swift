@@ -13,18 +13,20 @@ package struct CardAuditRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> CardReport {
         let context = try node.owner().context
+        let token = try await node.cards.open(file)
         let card: AuditCard
         do {
-            card = try AuditCard(encoded: try await node.cards.read(file))
+            // Damage at its end must not show only after hours of challenges.
+            card = try await token.read { _, _ in }
         } catch is WireError {
             throw Failure(
                 .failed, "\(file.text) is not an audit token, or is damaged",
                 hint: "ask the owner to create one with `quloud audit --write-card FILE`")
         }
         let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
-        let outcomes = try await CardAudit(card, by: context.withoutWaiting).run()
+        let outcomes = try await CardAudit(token, by: context.withoutWaiting).run()
         return CardReport(
-            issuedAt: card.issued.milliseconds, chunks: card.chunks.count,
+            issuedAt: card.issued.milliseconds, chunks: card.chunkCount,
             holders: outcomes.sorted { $0.key < $1.key }.map { id, outcome in
                 CardReport.Holder(
                     node: id.description, name: node.friends.name(of: id) ?? labels[id] ?? "", proved: outcome.proved,
@@ -36,16 +38,17 @@ package struct CardAuditRequest: Operation {
 
 /// Where cards lie: files that only their user may read.
 package struct CardFiles: Sendable {
-    package let read: @Sendable (RawText) async throws -> [UInt8]
-    package let write: @Sendable (RawText, [UInt8]) async throws -> Void
+    package typealias Fill = @Sendable (AuditCardFile) async throws -> AuditCard
+
+    package let open: @Sendable (RawText) async throws -> AuditCardFile
+    /// The file gets its name only once it has been filled.
+    package let create: @Sendable (RawText, Fill) async throws -> AuditCard
 
     package init(
-        read: @escaping @Sendable (RawText) async throws -> [UInt8],
-        write: @escaping @Sendable (RawText, [UInt8]) async throws -> Void
-    ) { (self.read, self.write) = (read, write) }
+        open: @escaping @Sendable (RawText) async throws -> AuditCardFile,
+        create: @escaping @Sendable (RawText, Fill) async throws -> AuditCard
+    ) { (self.open, self.create) = (open, create) }
 
-    static let none = CardFiles { _ in
-        []
-    } write: { _, _ in
-    }
+    private static let missing = Failure(.notFound, "this node has no place for audit tokens")
+    static let none = CardFiles(open: { _ in throw missing }, create: { _, _ in throw missing })
 }

@@ -12,10 +12,12 @@ package struct WriteCardRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> CardReport {
         let owner = try node.owner()
-        let card = try await AuditCard(of: owner.context)
-        // First: whoever has the card may use it.
-        try await owner.propose([card.isGiven])
-        try await node.cards.write(file, card.encoded)
-        return CardReport(issuedAt: card.issued.milliseconds, chunks: card.chunks.count, holders: [])
+        let card = try await node.cards.create(file) { token in
+            let card = try await token.write(of: owner.context)
+            // Before the file can be found: whoever has the card may use it.
+            try await owner.propose([token.fact(of: card)])
+            return card
+        }
+        return CardReport(issuedAt: card.issued.milliseconds, chunks: card.chunkCount, holders: [])
     }
 }
