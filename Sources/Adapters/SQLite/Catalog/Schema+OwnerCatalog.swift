@@ -9,7 +9,19 @@ extension Schema {
                     + witnesses),
             Step(format: 3, profiles),
             Step(format: 4, observations + shortChunkIndexes + replicaMasks + chunkCounters + leastQuorum + layouts),
+            Step(format: 5, fileContents),
         ])
+
+    private static let fileContents = """
+        -- What follows `files.content` where that is exactly one part long. SQLite has no blobs above a gigabyte.
+        CREATE TABLE file_contents (
+            directory INTEGER NOT NULL REFERENCES directories,
+            name BLOB NOT NULL,
+            start INTEGER NOT NULL,
+            content BLOB NOT NULL,
+            UNIQUE (directory, name, start)
+        ) STRICT;
+        """
 
     // From this format on, the custody log may also have records of kinds 28 and 29.
     private static let profiles = """

@@ -87,6 +87,12 @@ package enum FileCacheConformance: String, ConformanceRule {
             try await apply([big], in: cache)
             try require(try await cache.cached(in: Self.folder) == [big], "the content is another")
             try require(try await cache.pages(of: [1], in: Self.folder).isEmpty, "pages that nobody gave")
+            // Nothing of a longer content may stay behind a shorter one.
+            for count in [(128 << 10) + 1, 64 << 10, (64 << 10) - 1] {
+                let shorter = CachedFile(name: [1], stamp: stamp, content: Array(big.content.suffix(count)))
+                try await apply([shorter], in: cache)
+                try require(try await cache.cached(in: Self.folder) == [shorter], "the content of \(count) bytes")
+            }
             var database = big
             database.database = SHA256.hash([7])
             database.pages = SeededEntropy(seed: 3).bytes(200_000)

@@ -1,12 +1,12 @@
 /// What this program calls itself, and what it speaks and stores. docs/spec/formats.md has the history.
 package enum ProgramVersion {
-    package static let text = "0.4.0"
+    package static let text = "0.5.0"
     /// The versions of the protocol that it speaks.
     package static let protocols: ClosedRange<UInt16> = 2...2
     /// The format of a data directory and of what holders keep, taken as a whole.
-    package static let formatWritten = 4
+    package static let formatWritten = 5
     /// Format 1 can only be imported.
-    package static let formatsRead = 2...4
+    package static let formatsRead = 2...5
     /// What both releases before 0.3.0 announce.
     package static let unnumbered = "0.1.0"
 }
