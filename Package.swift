@@ -347,6 +347,7 @@ let package = Package(
                 "QuloudBFV", "QuloudCore", "QuloudCrypto", "QuloudForeignBytes", "QuloudRooms", "QuloudRuntime",
                 "QuloudSharing", "QuloudSystem", "QuloudTestKit",
             ], exclude: ["Vectors", "check_vectors.py"]),
+        .testTarget(name: "QuloudSystemTests", dependencies: ["QuloudSystem"]),
         .testTarget(name: "CompilerTests"),
         .testTarget(name: "ModelTests", dependencies: ["QuloudSystem", "QuloudTestKit"]),
         .testTarget(

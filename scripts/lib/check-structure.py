@@ -201,14 +201,16 @@ def check_links(path):
                 find(path, number, f"link to {target}: {wanted} has no such heading")
 
 
-def check_flags():
-    """Every target with Swift in it is compiled without the pass that loses results of async functions."""
+def check_targets():
+    """Every Swift file has a target, compiled without the pass that loses results of async functions."""
     # With the target that only scripts/fuzz builds.
     manifest = subprocess.run(["swift", "package", "dump-package"], env={**os.environ, "QULOUD_FUZZ": "1"},
                               stdout=subprocess.PIPE, check=True).stdout
     targets = json.loads(manifest)["targets"]
     for finding in layout.dependency_findings(targets):
         find(*finding)
+    for path in layout.untargeted([*files("Sources", ".swift"), *files("Tests", ".swift")], targets):
+        find(path, 1, "no target contains this file, so it is never compiled or run: add one to Package.swift")
     for target in targets:
         folder = target.get("path") or os.path.join("Tests", target["name"])
         if any(True for _ in files(folder, ".swift")) and SAFE_STORES not in json.dumps(target["settings"]):
@@ -236,7 +238,7 @@ def check_time_limits():
 def main():
     check_testable()
     check_time_limits()
-    check_flags()
+    check_targets()
     check_ports()
     sources = {path: code_only(lines(path)) for path in swift_sources()}
     for finding in (*layout.import_findings(sources), *layout.folder_findings(sources)):

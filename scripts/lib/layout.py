@@ -132,6 +132,16 @@ def dependency_findings(targets: list[dict[str, Any]]) -> Iterator[Finding]:
                     yield str(path), number, f"{target['name']} does not depend on {name} in Package.swift"
 
 
+def untargeted(paths: list[str], targets: list[dict[str, Any]]) -> list[str]:
+    """The files that lie in no target's folder, or that their target excludes. SwiftPM passes over them in silence."""
+    def contains(target: dict[str, Any], path: Path) -> bool:
+        folder = Path(target.get("path") or f"Tests/{target['name']}")
+        is_excluded = any(path.is_relative_to(folder / name) for name in target["exclude"])
+        return path.is_relative_to(folder) and not is_excluded
+
+    return [path for path in paths if not any(contains(target, Path(path)) for target in targets)]
+
+
 def usable(folder: str | None, order: dict[str, str | None]) -> set[str]:
     return set() if folder is None else {folder} | usable(order[folder], order)
 
