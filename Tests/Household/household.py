@@ -122,7 +122,7 @@ def play(name, folder):
         for machine in internet.machines:
             if machine.node:
                 machine.expect_running()
-            machine.expect_no_sanitizer_report()
+            machine.expect_clean_log()
 
     os.umask(0o022)
     internet = Internet(Path(folder), os.environ["QULOUD"])

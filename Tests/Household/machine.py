@@ -14,7 +14,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from fleet import Failed
+from fleet import Failed, expect_within_limits
 from network import UNIT_RUNNER, UNITS, Namespaces
 from story import PATIENCE, eventually, expect, transcript
 
@@ -155,6 +155,7 @@ class Machine:
     def _conclude(self, line, outcome, status, began):
         transcript(f"{self.name}$ {line}  [status {outcome.status}, {time.monotonic() - began:.1f} s]\n{outcome.text}")
         expect("Sanitizer" not in outcome.text, f"{line} leaves the sanitizer silent:\n{outcome.text}")
+        expect_within_limits(f"{self.name}$ {line}", outcome.text)
         expected = status if isinstance(status, tuple) else (status,)
         if status is not None and outcome.status not in expected:
             raise Failed(f"{self.name}$ {line}\nended with status {outcome.status}, not {status}:\n{outcome.text}")
@@ -245,9 +246,10 @@ class Machine:
         if self.node.poll() is not None:
             raise Failed(f"the service on {self.name} ended with status {self.node.returncode}")
 
-    def expect_no_sanitizer_report(self):
-        """The thread sanitizer lets a process go on."""
+    def expect_clean_log(self):
+        """Neither the thread sanitizer nor a request that was too large stops a process."""
         text = self.log.read_text(errors="replace") if self.log.exists() else ""
+        expect_within_limits(f"the service on {self.name}", text)
         if report := re.search(r".*Sanitizer.*(\n.*){,80}", text):
             raise Failed(f"the service on {self.name} has a sanitizer report:\n{report[0]}")
 

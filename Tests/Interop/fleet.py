@@ -22,6 +22,12 @@ def check(holds, what):
     print(f"ok: {what}", flush=True)
 
 
+def expect_within_limits(who, text):
+    """Fails if a log or an output says that a request was too large, to send or to answer."""
+    if line := re.search(r".*exceeds a limit of the protocol.*", text):
+        raise Failed(f"{who} says: {line[0]}")
+
+
 class Fleet:
     """Processes that work below one folder."""
 
@@ -38,10 +44,12 @@ class Fleet:
                               env=self.environment, timeout=60)
         if done.returncode != status:
             raise Failed(f"{' '.join(command)} ended with status {done.returncode}\n{done.stdout}{done.stderr}")
+        expect_within_limits(" ".join(command), done.stdout + done.stderr)
         return done.stdout
 
     def start(self, name, command, until):
         """Runs in the background. Returns when its log has `until`, with what that found."""
+        self.check_logs()
         log = self.folder / f"{name}.log"
         with open(log, "wb") as output:
             self.running[name] = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=output, stderr=output,
@@ -66,6 +74,10 @@ class Fleet:
             process.terminate()
         for name in list(self.running):
             self.stop(name)
+
+    def check_logs(self):
+        for log in self.folder.glob("*.log"):
+            expect_within_limits(log.name, log.read_text(errors="replace"))
 
     def logs(self):
         ended = [f"{name} had ended with status {process.returncode}"
@@ -123,6 +135,7 @@ def perform(play, fleet_in, seconds):
     began, fleet = time.monotonic(), fleet_in(Path(tempfile.mkdtemp(prefix="quloud-rehearsal-")))
     try:
         play(fleet)
+        fleet.check_logs()
         print(f"ok: all of it in {time.monotonic() - began:.0f} s")
     except (Failed, OSError, subprocess.TimeoutExpired) as reason:
         print(f"failed: {reason}", *fleet.logs(), sep="\n")

@@ -32,7 +32,7 @@ import Testing
 
     @Test func aRequestIsTakenOnceByItsNodeAndAsItsKind() async throws {
         let node = RoomExtension(.init(ada.node, time: time, engine: FixedEngine(answer: []), evaluatesFor: []))
-        let router = RequestRouter(as: ada.node.id, time: time) { _ in }
+        let router = RequestRouter(as: ada.node, time: time) { _ in }
         func ask(_ request: [UInt8], as kind: QuestionKind = .room) async throws -> [UInt8]? {
             let question = Question(kind: kind, request: request, returnAddress: address, sender: mia.id)
             return try await node.requestHandlers[kind]?(question, router, nil)

@@ -24,13 +24,29 @@ package struct PeerClient: Sendable {
         accept: @Sendable (UnsafeRawBufferPointer, _ request: Bytes32) -> Answer?
     ) async throws(FabricError) -> Answer {
         let sent = SentRequest(clock: clock, entropy: entropy)
+        let answer: Result<Answer, FabricError>
         do {
-            return try await fabric.ask(node, kind, timeout: timeout) {
+            answer = try await fabric.ask(node, kind, timeout: timeout) {
                 sent.make(request, for: node, at: $0)
-            } accept: {
-                accept($0, sent.hash)
+            } accept: { bytes -> Result<Answer, FabricError>? in
+                let hash = sent.hash
+                if let refusal = Self.refusal(in: bytes, of: kind, from: node, request: hash) {
+                    return .failure(refusal)
+                }
+                return accept(bytes, hash).map { .success($0) }
             }
         } catch { throw sent.failure ?? error }
+        if let failure = sent.failure { throw failure }
+        return try answer.get()
+    }
+
+    /// A refusal counts as silence. As any other error, it would let a holder end the audit that it is about to fail.
+    private static func refusal(
+        in bytes: UnsafeRawBufferPointer, of kind: QuestionKind, from node: NodeID, request: Bytes32
+    ) -> FabricError? {
+        guard bytes.count == RequestRefusal.size else { return nil }
+        guard (try? RequestRefusal.verify(Array(bytes), from: node, request: request)) != nil else { return nil }
+        return FabricError(.nobody, "node \(node.short) refused a \(kind.rawValue) request as too large")
     }
 
     /// The same, but nil if the node does not answer. Every other failure says nothing about the node, and is thrown.
@@ -78,8 +94,21 @@ package final class SentRequest: Sendable {
     package func make(_ request: PeerClient.Request, for node: NodeID?, at address: ReturnAddress) -> [UInt8] {
         let context = RequestContext.fresh(for: node, returnAddress: address, time: clock, entropy: entropy)
         let made = Result { try request(context) }.mapError { FabricError(.failed, "cannot make a request: \($0)") }
-        result.withLock { $0 = made }
-        return (try? made.get()) ?? []
+        let checked = made.flatMap(Self.withinLimits)
+        result.withLock { $0 = checked }
+        return (try? checked.get()) ?? []
+    }
+
+    /// For requests with limits deep inside: no bytes if the receiver's own parser finds it too large.
+    package static func checked<Parsed>(_ bytes: [UInt8], by parse: ([UInt8]) throws -> Parsed) -> [UInt8] {
+        do { _ = try parse(bytes) } catch MessageError.oversized { return [] } catch {}
+        return bytes
+    }
+
+    /// An encoder leaves no bytes if a list or field is longer than the receiver accepts.
+    private static func withinLimits(_ bytes: [UInt8]) -> Result<[UInt8], FabricError> {
+        guard (1...Limits.messageSizeMax).contains(bytes.count) else { return .failure(.oversizedRequest) }
+        return .success(bytes)
     }
 
     /// What answers are bound to.

@@ -2,7 +2,8 @@ import QuloudCore
 import QuloudCrypto
 import Synchronization
 
-/// Passes peers' requests to whichever part of the node answers them. A request that fails a check gets silence.
+/// Passes peers' requests to whichever part of the node answers them. A request that exceeds a limit gets a
+/// refusal, and one that fails any other check gets silence.
 package final class RequestRouter: Sendable {
     package typealias Handler = @Sendable (Question) async throws -> [UInt8]?
 
@@ -16,18 +17,19 @@ package final class RequestRouter: Sendable {
         package init(_ handler: @escaping @Sendable (QuestionKind) -> Handler?) { self.handler = handler }
     }
 
-    private let node: NodeID
+    private let keys: NodeKeys
     private let time: any TimeSource
     private let note: @Sendable (Note) -> Void
     private let routes = Mutex<[(id: Int, routes: Routes)]>([])
     private let lastID = Atomic(0)
+    private let oversized = Atomic(0)
     private let replays = ReplayCache()
     /// An owner that restores asks for twenty chunks at a time.
     private let turns = FairTurns<NodeID>(width: 8, waitingMax: 48)
     private let listening = ByteGate(capacity: 1)
 
-    package init(as node: NodeID, time: any TimeSource, note: @escaping @Sendable (Note) -> Void) {
-        self.node = node
+    package init(as keys: NodeKeys, time: any TimeSource, note: @escaping @Sendable (Note) -> Void) {
+        self.keys = keys
         self.time = time
         self.note = note
     }
@@ -46,7 +48,7 @@ package final class RequestRouter: Sendable {
     package func listen(on fabric: any HolderFabric) async throws(FabricError) {
         guard (try? await listening.enter(1)) != nil else { return }
         defer { listening.leave(1) }
-        try await fabric.serve(as: node) { [self] question in
+        try await fabric.serve(as: keys.id) { [self] question in
             let chosen = routes.withLock { $0 }.first { $0.routes.handler(question.kind) != nil }
             guard let chosen else { return nil }
             return await answer(question, by: chosen.routes)
@@ -57,6 +59,8 @@ package final class RequestRouter: Sendable {
         guard let handler = routes.handler(question.kind) else { return nil }
         do {
             guard let sender = question.sender else { throw MessageError.badSignature }
+            // It is what is left of a request that its sender's encoder found too large.
+            guard !question.request.isEmpty else { throw MessageError.oversized }
             // A busy node must not look absent.
             if [.announce, .presence, .hello].contains(question.kind) { return try await handler(question) }
             guard await turns.enter(sender) else { throw MessageError.tooMany }
@@ -64,17 +68,31 @@ package final class RequestRouter: Sendable {
             return try await handler(question)
         } catch let reason as MessageError {
             routes.dropped(reason)
+            if reason == .oversized, let sender = question.sender { return refuse(question, from: sender) }
         } catch {
             note(Note(.questionFailed, "could not answer another node's \(question.kind.rawValue) request: \(error)"))
         }
         return nil
     }
 
+    private func refuse(_ question: Question, from sender: NodeID) -> [UInt8] {
+        noteOversized(question.kind.rawValue, from: sender)
+        return RequestRefusal.signed(by: keys, request: SHA256.hash(question.request))
+    }
+
+    /// Logs the first such request, and ever fewer of the later ones, so that no member can flood the log.
+    package func noteOversized(_ kind: String, from sender: NodeID) {
+        let count = oversized.add(1, ordering: .relaxed).newValue
+        guard count.nonzeroBitCount == 1 else { return }
+        let text = "refused a \(kind) request that exceeds a limit of the protocol (\(count) since the start)"
+        note(Note(.requestOversized, subject: "node \(sender.short)", text))
+    }
+
     // MARK: Checks, for handlers once they have parsed a request
 
     /// The request is meant for this node and this return address, and has not expired.
     package func requireFresh(_ request: RequestContext, in question: Question) throws(MessageError) {
-        try request.check(at: node, question: question, now: time.now)
+        try request.check(at: keys.id, question: question, now: time.now)
     }
 
     /// The request is fresh, and `signer` has not sent it before.

@@ -86,6 +86,7 @@ final class Node: Sendable {
             return daemon
         }
         child?.signal(signal)
+        defer { Program.expectWithinLimits(log) }
         return await child?.wait()
     }
 

@@ -2,6 +2,7 @@ import Foundation
 import Glibc
 import QuloudSystem
 import QuloudTestKit
+import Testing
 
 /// The built `quloud`, run as a process of its own.
 enum Program {
@@ -33,6 +34,12 @@ enum Program {
         _ arguments: [String], home: String, _ settings: [String: String] = [:]
     ) async throws -> Outcome {
         try await begin(arguments, home: home, settings).outcome()
+    }
+
+    /// Fails the test if a log or an output says that a request was too large, to send or to answer.
+    static func expectWithinLimits(_ text: String) {
+        let lines = text.split(separator: "\n").filter { $0.contains("exceeds a limit of the protocol") }
+        #expect(lines.isEmpty)
     }
 
     /// Runs a line of a shell.
@@ -68,6 +75,7 @@ struct Running: Sendable {
         let exit = await process.wait()
         let text = (try? String(contentsOfFile: output, encoding: .utf8)) ?? ""
         unlink(output)
+        Program.expectWithinLimits(text)
         return Outcome(arguments: arguments, exit: exit, text: text)
     }
 }

@@ -318,6 +318,17 @@ import Testing
         try file.check("format-4.txt")
     }
 
+    @Test func formatFive() throws {
+        let ref = ChunkRef(
+            id: .numbered(1), epoch: EpochID(2), contentKey: SHA256.hash([3]), plainSize: 4, sealedSize: 288)
+        var file = VectorFile()
+        file.note("the refusal of the request 01; the content of a head with an index, and an index of two chunks")
+        file.put("request_refusal", RequestRefusal.signed(by: try Fixture.node(), request: SHA256.hash([1])))
+        file.put("head_content", HeadContent(list: [ref], isIndexed: true).encoded)
+        file.put("list_index", ChunkRef.encode([ref, ref]))
+        try file.check("format-5.txt")
+    }
+
     @Test func packs() throws {
         let (node, request) = (try Fixture.node(), try MessageSample.storeRequest().bytes)
         let ref = ChunkRef(

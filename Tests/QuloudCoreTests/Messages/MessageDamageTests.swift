@@ -84,13 +84,8 @@ import Testing
         }
     }
 
-    @Test func tooManyChunksAreRefused() throws {
-        let chunks = (0..<UInt64(Limits.batchMax + 1)).map { ChunkID.numbered($0) }
-        let keys = try Fixture.owner()
-        let request = OwnershipRequest(.release, context: Fixture.context(for: nil), chunks: chunks)
-        let claim = try keys.ownership.keys(of: Fixture.chunk)
-        let bytes = try request.signed(with: { _ in claim }, entropy: FixedEntropy())
-        #expect(throws: MessageError.oversized) { try OwnershipRequest.parse(bytes, as: .releaseRequest) }
+    @Test func aRequestWithoutChunksIsRefused() throws {
+        let claim = try Fixture.owner().ownership.keys(of: Fixture.chunk)
         let none = OwnershipRequest(.release, context: Fixture.context(for: nil), chunks: [])
         let empty = try none.signed(with: { _ in claim }, entropy: FixedEntropy())
         #expect(throws: MessageError.oversized) { try OwnershipRequest.parse(empty, as: .releaseRequest) }

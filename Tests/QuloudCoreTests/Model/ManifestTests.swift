@@ -175,7 +175,7 @@ import Testing
             #expect(throws: WireError.self) { try HeadContent(encoded: Array(head.encoded.prefix(count))) }
         }
         #expect(throws: WireError.newerVersion(2)) { try SnapshotList(encoded: [2] + list.dropFirst()) }
-        #expect(throws: WireError.newerVersion(2)) { try HeadContent(encoded: [2] + head.encoded.dropFirst()) }
+        #expect(throws: WireError.newerVersion(3)) { try HeadContent(encoded: [3] + head.encoded.dropFirst()) }
         var newer = root.encoded
         newer[4] = 4
         #expect(throws: WireError.newerVersion(4)) { try ManifestRoot(encoded: newer) }

@@ -106,7 +106,7 @@ import Testing
                     guard renewed.value.isEmpty else { return }
                     let done = try? await NodeRequests(owner.context).renew(
                         owner.handles(of: held.map(\.chunk)), at: holder.id)
-                    renewed.withLock { $0 = done?.answers ?? [] }
+                    renewed.withLock { $0 = done ?? [] }
                 }
             }
             owner.pass(owner.context.settings.lease + .seconds(3600))

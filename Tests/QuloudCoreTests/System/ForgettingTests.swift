@@ -128,9 +128,8 @@ extension SystemTests {
                 // Surplus of a run is told within a day; after it a made-up run lets go of nothing either.
                 owner.pass(.seconds(2 * 86_400))
                 for run in try await owner.catalog.mailboxes() {
-                    for chunk in try await owner.handles(of: held) {
-                        await requests.commit(chunk, winners: [holders[1].id], of: run.id, at: holders[0].id)
-                    }
+                    let chunks = try await owner.handles(of: held)
+                    try await requests.commit(chunks, winners: [holders[1].id], of: run.id, at: holders[0].id)
                 }
                 #expect(try await holders[0].holdings().allSatisfy { $0.state == .stored })
 

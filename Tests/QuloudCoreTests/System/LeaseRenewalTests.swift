@@ -46,14 +46,11 @@ extension SystemTests {
                     owner.handles(of: held.map(\.chunk)), at: holders[0].id)
                 let now = try await holders[0].holdings()
                 #expect(now[0].state == .stored && now[0].trashedUntil == nil)
-                #expect(now[1].state == .damaged && renewed.answers[1] == .damaged)
-                for (answer, holding) in zip(renewed.answers, now) where holding.state != .damaged {
+                #expect(now[1].state == .damaged && renewed[1] == .damaged)
+                for (answer, holding) in zip(renewed, now) where holding.state != .damaged {
                     #expect(answer == .done(Standing(leaseUntil: holding.leaseUntil)))
                 }
-                #expect(renewed.answers.count == now.count)
-                #expect(
-                    renewed.time <= world.time.now && renewed.time > owner.context.time.now.advanced(by: .seconds(-600))
-                )
+                #expect(renewed.count == now.count)
             }
         }
     }

@@ -34,7 +34,7 @@ extension SystemTests {
                     #expect(
                         try await requests.renew(
                             [ChunkHandle(chunk, in: stranger.context.keys.own.epoch)], at: holder.id
-                        ).answers == [.refused])
+                        ) == [.refused])
                     #expect(
                         try await requests.release(
                             [ChunkHandle(chunk, in: stranger.context.keys.own.epoch)], at: holder.id) == [.refused])
@@ -132,13 +132,15 @@ extension SystemTests {
 
         @Test func nonsenseIsDroppedAndCounted() async throws {
             try await withBackup { world, holders, owner, _ in
+                world.expectOversizedRequests()
                 let entropy = SeededEntropy(seed: 8)
                 for kind in QuestionKind.allCases {
-                    for size in [0, 1, 4, 100, 5000] {
+                    for size in [1, 2, 4, 100, 5000] {
                         let question = Question(
                             kind: kind, request: entropy.bytes(size), returnAddress: ReturnAddress("inbox"),
                             sender: .numbered(9))
-                        #expect(await holders[0].honest.answer(question) == nil)
+                        let answer = await holders[0].honest.answer(question)
+                        #expect(answer == nil || kind == .trust && answer?.count == RequestRefusal.size)
                     }
                 }
                 let dropped = holders[0].context.counters.values.dropped

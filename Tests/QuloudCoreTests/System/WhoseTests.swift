@@ -155,7 +155,8 @@ extension SystemTests {
                 let chunk = try #require(try await holders[0].holdings().first?.chunk)
                 let requests = NodeRequests(owner.context)
                 let run = try #require(try await owner.catalog.mailboxes().first).id
-                try await requests.commit(owner.handle(of: chunk), winners: [holders[1].id], of: run, at: holders[0].id)
+                try await requests.commit(
+                    [owner.handle(of: chunk)], winners: [holders[1].id], of: run, at: holders[0].id)
                 #expect(try await ExpireLeases(holders[0].context).sweep() == 0)
                 let held = try await holders[0].holdings()
                 #expect(held.count(where: { $0.state == .trashed }) == 1)

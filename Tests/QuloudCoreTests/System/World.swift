@@ -4,6 +4,7 @@ import QuloudHolder
 import QuloudOwner
 import QuloudSharing
 import QuloudTestKit
+import Testing
 
 /// A whole fabric in one process: a simulated broker, holders and owners with all that they keep in memory.
 final class World: Sendable {
@@ -12,6 +13,7 @@ final class World: Sendable {
     /// Every byte that crossed the fabric.
     let crossings = Shared<[Crossing]>([])
     private let running = Shared<[TestHolder]>([])
+    private let allowsOversized = Shared(false)
 
     private init() {
         fabric = SimulatedFabric(time: time)
@@ -58,7 +60,13 @@ final class World: Sendable {
         try TestOwner(root, catalog, connection ?? fabric.owner(), in: self, ownNode: ownNode, edit: edit)
     }
 
+    /// Otherwise the test fails if a holder has refused a request as too large.
+    func expectOversizedRequests() { allowsOversized.withLock { $0 = true } }
+
     private func end() async {
+        for holder in running.value where !allowsOversized.value {
+            #expect(holder.context.counters.values.dropped[MessageError.oversized.rawValue] == nil)
+        }
         for holder in running.value { await holder.stop() }
         // What cheats and watches holds on to what it was given to: nothing of a world is to outlive it.
         for holder in running.value {

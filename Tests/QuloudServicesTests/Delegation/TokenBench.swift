@@ -59,7 +59,7 @@ final class TokenBench {
         let question = Question(kind: .repair, request: request, returnAddress: address, sender: sender ?? delegate.id)
         let bytes =
             try await repair.requestHandlers[.repair]?(
-                question, RequestRouter(as: holder.keys.id, time: time) { _ in }, holder) ?? []
+                question, RequestRouter(as: holder.keys, time: time) { _ in }, holder) ?? []
         return (try? RepairResponse.verified(bytes, from: holder.keys.id, request: SHA256.hash(request)))
             ?? .chunk(bytes)
     }

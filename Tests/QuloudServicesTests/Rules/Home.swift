@@ -70,7 +70,10 @@ final class Home {
     }
 
     private func end() {
-        for holder in holders { holder.work.cancel() }
+        for holder in holders {
+            #expect(holder.service.context.counters.values.dropped[MessageError.oversized.rawValue] == nil)
+            holder.work.cancel()
+        }
         fabric.close()
     }
 

@@ -6,7 +6,7 @@ extension ForeignParser {
     static let answers = [
         receipt, receiptEnvelope, proofResponse, sumsResponse, stockResponse, standingResponse, outcome, headHeld,
         announcement,
-        presence, spaceRefusal, hello,
+        presence, spaceRefusal, requestRefusal, hello,
         catalogHead, witnessResponse, signedNote, checkpoint,
     ]
 
@@ -92,6 +92,15 @@ extension ForeignParser {
         let message = try signed(bytes, domain: SpaceRefusal.domain)
         return .canonical(
             try SpaceRefusal.verified(message, for: mailbox).signed(by: node.identity, for: mailbox), message)
+    }
+
+    private static let requestRefusal = ForeignParser("request-refusal") {
+        [Array(RequestRefusal.signed(by: try ForeignKeys.all().node, request: ForeignKeys.requestHash).dropLast(64))]
+    } parse: { bytes in
+        let node = try ForeignKeys.all().node
+        let message = try signed(bytes, domain: RequestRefusal.domain)
+        try RequestRefusal.verify(message, from: node.id, request: ForeignKeys.requestHash)
+        return .canonical(RequestRefusal.signed(by: node, request: ForeignKeys.requestHash), message)
     }
 
     private static let proofResponse = ForeignParser("proof-response") {

@@ -98,7 +98,10 @@ extension ForeignParser {
     }
 
     private static let headContent = ForeignParser("head-content") {
-        [HeadContent(list: []).encoded, HeadContent(list: refs).encoded]
+        [
+            HeadContent(list: []).encoded, HeadContent(list: refs).encoded,
+            HeadContent(list: refs, isIndexed: true).encoded,
+        ]
     } parse: { bytes in
         .canonical(try HeadContent(encoded: bytes).encoded, bytes)
     }

@@ -35,6 +35,7 @@ package enum Simulation {
         } catch {
             world.oracle.violate(.terminates, "no world: \(error)")
         }
+        if let problem = world.scheduler.limits.problem { world.oracle.violate(.withinLimits, problem) }
         tally.state("weather: \(world.profile.weather)")
         if world.profile.hasSlowLines { tally.fault("slow line") }
         if world.profile.areChunksLarge { tally.state("chunks of full size over slow lines") }

@@ -209,14 +209,17 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         return page.map(\.chunk)
     }
 
-    package func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) throws(CatalogError) -> [CatalogChunk] {
+    package func chunks(
+        lackingAt store: NodeID, numbered numbers: Range<Int>, withUnplaced: Bool
+    ) throws(CatalogError) -> [CatalogChunk] {
         try rows(
             """
-            SELECT \(Self.columns) FROM chunks WHERE number >= ?2 AND number < ?3 AND placed AND whole IS NULL
+            SELECT \(Self.columns) FROM chunks WHERE number >= ?2 AND number < ?3 AND (placed OR ?4) AND whole IS NULL
                 AND NOT EXISTS (SELECT 1 FROM replica_rows WHERE block = chunks.number >> 6 AND \(Self.isOnNode)
                     AND state <= 1 AND mask >> (chunks.number & 63) & 1)
             ORDER BY number
-            """, .id(store), .integer(numbers.lowerBound), .integer(numbers.upperBound), map: Self.chunk)
+            """, .id(store), .integer(numbers.lowerBound), .integer(numbers.upperBound),
+            .integer(withUnplaced ? 1 : 0), map: Self.chunk)
     }
 
     package func setQuorum(to quorum: Int) throws(CatalogError) {

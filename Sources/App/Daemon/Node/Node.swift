@@ -97,7 +97,7 @@ final class Node: Sendable {
     }
 
     private var daemonComponents: [any Component<Configuration>] {
-        let router = RequestRouter(as: environment.keys.id, time: SystemTime(), note: environment.logger.noting)
+        let router = RequestRouter(as: environment.keys, time: SystemTime(), note: environment.logger.noting)
         return [
             TakeoverComponent(environment: environment, context: membership, network: network, hosting: hosting),
             HolderComponent(

@@ -53,7 +53,8 @@ struct FabricLine: JobLine {
             }
         do {
             return try await context.peers.answer(from: node, .job, timeout: timeout) {
-                JobRequest(step, from: card, $0).signed(by: context.keys.contact)
+                let request = JobRequest(step, from: card, $0).signed(by: context.keys.contact)
+                return SentRequest.checked(request, by: JobRequest.verified)
             } accept: {
                 try? JobAnswer.verified(Array($0), from: node, request: $1)
             }

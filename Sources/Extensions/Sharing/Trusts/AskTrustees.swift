@@ -72,10 +72,11 @@ package struct AskTrustees: Sendable {
     private func ask(_ node: NodeID, _ wish: Wish, _ found: Found) async throws -> Bool {
         let timeout = context.settings.placement.headPatience
         let reply = try await context.peers.answer(from: node, .trust, timeout: timeout) {
-            KeyRequest(
+            let request = KeyRequest(
                 context: $0, person: keys.card(of: name).card, wish: wish.wish, owner: wish.owner?.signingKey,
                 vault: wish.vault, answerKey: answerKeys.publicKey, handover: wish.handover
-            ).signed(by: keys)
+            )
+            return SentRequest.checked(request.signed(by: keys), by: KeyRequest.verified)
         } accept: {
             bytes, request in
             (try? KeyAnswer.verified(Array(bytes), from: node, request: request)).map { (answer: $0, request: request) }

@@ -109,7 +109,8 @@ package struct GiveDeeds: Sendable {
     ) async throws -> DeedHeld? {
         let keys = context.keys.contact
         return try await context.peers.answer(from: node, .trust, timeout: context.settings.placement.headPatience) {
-            DeedPut(context: $0, owner: keys.card(of: name).card, vault: vault, content: content).signed(by: keys)
+            let request = DeedPut(context: $0, owner: keys.card(of: name).card, vault: vault, content: content)
+            return SentRequest.checked(request.signed(by: keys), by: DeedPut.verified)
         } accept: {
             try? DeedHeld.verified(Array($0), from: node, request: $1)
         }

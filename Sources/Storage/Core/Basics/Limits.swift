@@ -9,7 +9,7 @@ package enum Limits {
     package static let lanes = 8
     /// Node ids that a store request may exclude.
     package static let excludedMax = 64
-    /// Chunks named by one challenge, renewal, release or location request.
+    /// Chunks named by one challenge, renewal or release. `MessageKind.chunksMax` has the limit of each request.
     package static let batchMax = 1024
     package static let labelSizeMax = 64
     package static let headSizeMax = 4096

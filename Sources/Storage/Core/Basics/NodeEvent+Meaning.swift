@@ -180,6 +180,8 @@ extension NodeEvent {
         case .leasesRenewed: .init(.info, "Holders renewed leases.", [.replicas], isKept: false)
         case .copiesReleased:
             .init(.info, "Holders released replicas that are no longer needed.", [.replicas], isKept: false)
+        case .copiesFound:
+            .init(.info, "Replicas that the catalog did not list were found, and count again.", [.subject])
         case .logsKept: .init(.info, "Batches of events were uploaded.", [.batches], isKept: false)
         case .workWaits: .init(.info, "Work is waiting for other work to finish.", [.subject], isKept: false)
         case .workFailed: .init(.warning, "Background work failed, and will be retried.", [.work, .error])
@@ -202,6 +204,8 @@ extension NodeEvent {
         case .receiptsUnsent: .init(.warning, "Receipts could not be sent; the node will try again.", [.subject])
         case .questionFailed: .init(.warning, "Another node's request could not be answered.", [.subject])
         case .questionsDropped: .init(.warning, "Requests were dropped because too many were waiting.", [.subject])
+        case .requestOversized:
+            .init(.warning, "A request exceeded a limit of the protocol, and was refused.", [.subject])
         case .ownStoreAttached: .init(.info, "An own disk or bucket is available.", [.subject])
         case .ownStoreDetached: .init(.info, "An own disk was unplugged or ejected.", [.subject])
         case .ownStoreCaughtUp: .init(.info, "An own disk or bucket has received what it lacked.", [.subject])

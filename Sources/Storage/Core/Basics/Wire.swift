@@ -24,8 +24,8 @@ extension WireError: CustomStringConvertible {
 /// Writes canonical bytes: integers big-endian, variable fields preceded by their length. One value has one encoding,
 /// so what is sent is also what is signed.
 ///
-/// A count or length that does not fit its field is never clamped or cut. It leaves no bytes at all, which no reader
-/// accepts.
+/// A count or length that does not fit its field or its limit is never clamped or cut. It leaves no bytes at all,
+/// which no reader accepts.
 package struct WireWriter: Sendable {
     private var written: [UInt8] = []
     package private(set) var hasOverflowed = false
@@ -48,6 +48,11 @@ package struct WireWriter: Sendable {
         guard let field = Field(exactly: value) else { return hasOverflowed = true }
         put(field)
     }
+    /// A count that its reader accepts only up to `limit`.
+    package mutating func put<Field: FixedWidthInteger>(_ count: Int, as field: Field.Type, atMost limit: Int) {
+        hasOverflowed = hasOverflowed || count > limit
+        put(count, as: field)
+    }
     package mutating func put(_ value: Bytes32) { value.append(to: &written) }
     package mutating func put(_ value: some Identifier) { value.value.append(to: &written) }
     package mutating func put(_ value: Timestamp) { put(value.milliseconds) }
@@ -61,6 +66,11 @@ package struct WireWriter: Sendable {
     /// Preceded by four length bytes.
     package mutating func put(long value: some Collection<UInt8>) {
         put(value.count, as: UInt32.self)
+        put(raw: value)
+    }
+    /// The same for a field that its reader accepts only up to `limit` bytes.
+    package mutating func put(long value: some Collection<UInt8>, atMost limit: Int) {
+        put(value.count, as: UInt32.self, atMost: limit)
         put(raw: value)
     }
     /// What another writer has written, preceded by four length bytes.

@@ -7,7 +7,7 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
         case unable
         /// A node did not answer in time, while the broker carried the question and would have carried the answer.
         case timeout
-        /// Nobody listens at this address.
+        /// Nobody listens at this address, or the node refuses the request itself.
         case nobody
         case tooLarge
         /// The broker has no room for it now; try later.
@@ -29,6 +29,9 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
     }
 
     package static let firstRelease = FabricError(.firstRelease, Failure.firstRelease("the broker").message)
+
+    package static let oversizedRequest = FabricError(
+        .tooLarge, "cannot send a request that exceeds a limit of the protocol")
 
     /// The broker worked, and the node that was asked did not answer.
     package var isSilence: Bool { kind == .timeout || kind == .nobody }

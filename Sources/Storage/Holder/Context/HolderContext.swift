@@ -62,7 +62,7 @@ package final class HolderContext: Sendable {
         self.time = time
         self.entropy = entropy
         liveSettings = Latest(settings)
-        self.router = router ?? RequestRouter(as: keys.id, time: time, note: note)
+        self.router = router ?? RequestRouter(as: keys, time: time, note: note)
         self.isOwn = isOwn
         self.limits = limits ?? .none(time)
         reading = RateLimit(time) { [liveSettings] in liveSettings.value.auditRate.map { Double($0) } }

@@ -95,7 +95,6 @@ package struct AnswerQuestions: Sendable {
 
     private func retrieve(_ question: Question) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, .retrieveRequest)
-        guard request.chunks.count == 1 else { throw MessageError.oversized }
         let mayLackRows = context.mayLackRows
         let found = try await claims(request, proofs, by: \.retrievalKey).first ?? nil
         if found == nil, mayLackRows { return outcome([.busy], to: question) }
@@ -116,9 +115,7 @@ package struct AnswerQuestions: Sendable {
 
     private func locate(_ question: Question) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, .locateRequest)
-        guard case .locate(let mailbox) = request.terms, request.chunks.count <= ReceiptEnvelope.receiptsMax else {
-            throw MessageError.oversized
-        }
+        guard case .locate(let mailbox) = request.terms else { throw MessageError.malformed }
         let receipts = try await claims(request, proofs, by: \.retrievalKey).compactMap { claim -> SignedReceipt? in
             guard let claim, claim.holding.state.isWhole, !claim.holding.isOver(at: context.time.now) else {
                 return nil
@@ -259,9 +256,7 @@ package struct AnswerQuestions: Sendable {
             return try await KeepHeads(context).answer(question)
         }
         let (request, proofs) = try parse(question, .headPut)
-        guard case .keepHead(let put) = request.terms, request.chunks.count <= Limits.headVouchersMax else {
-            throw MessageError.oversized
-        }
+        guard case .keepHead(let put) = request.terms else { throw MessageError.malformed }
         let head = try put.verified(in: request)
         // Of a copy that is damaged or gone, nothing is held any more.
         let held = try await claims(request, proofs, by: \.ownershipKey).compactMap(\.?.holding).filter(\.state.isWhole)

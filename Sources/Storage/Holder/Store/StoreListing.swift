@@ -22,6 +22,18 @@ package struct StoreListing: Sendable {
         Set(try await context.index.holdings(of: chunks).filter { $0.value.contains(where: \.state.isWhole) }.keys)
     }
 
+    /// Takes the chunks out of the trash, even if their time there is over. Returns those that the store has.
+    package func keep(_ chunks: [ChunkID]) async throws -> [ChunkID] {
+        let found = try await context.index.holdings(of: chunks).values.joined().filter(\.state.isWhole)
+        return try await context.changes.changing(Set(found.map(\.key))) {
+            let whole = try await context.current(found).values.filter(\.state.isWhole)
+            var trashed = whole.filter { $0.state == .trashed }
+            for index in trashed.indices { (trashed[index].state, trashed[index].trashedUntil) = (.stored, nil) }
+            if !trashed.isEmpty { try await context.index.commit(trashed) }
+            return chunks.filter(Set(whole.map(\.chunk)).contains)
+        }
+    }
+
     private func forget(_ pack: PackID, _ lost: ([ChunkID]) async throws -> Void) async throws {
         // A listing may lag behind a write.
         guard try await context.blobs.size(of: pack) == nil else { return }

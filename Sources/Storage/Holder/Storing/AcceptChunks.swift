@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Takes store requests from the lanes and from the node's own queue: verify, decide, fetch, wrap, make durable, send the
 /// receipt, and only then settle the ticket.
@@ -82,7 +83,11 @@ package struct AcceptChunks: Sendable {
                     return Candidate(delivery: delivery, member: member, request: request, key: key)
                 }
             } catch {
-                context.counters.drop(MessageError(error))
+                let reason = MessageError(error)
+                context.counters.drop(reason)
+                if reason == .oversized, let member = delivery.sender {
+                    context.router.noteOversized("store", from: member)
+                }
                 done.append(delivery)
             }
         }

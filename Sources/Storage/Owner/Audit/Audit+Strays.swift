@@ -2,47 +2,77 @@ import QuloudCore
 import QuloudCrypto
 import QuloudRuntime
 
-/// Chunks that a node keeps and no book tells of, as a crash or a recovery leaves them. They would use up the quota until
-/// their leases end.
+/// Copies that a node keeps and the catalog does not list, as a crash or a recovery leaves them. Those that are needed
+/// are challenged and recorded. The others would use up the quota until their leases end, and are released once it is
+/// certain that no snapshot depends on them.
 extension Audit {
     /// Nobody could otherwise be kept from making up names for ever. More are found by the next audit.
     private static let strangersMax = 1 << 20
 
-    func releaseStrays() async throws {
-        // A holder that was not asked may keep the head that shows this catalog to be old.
-        guard result.unasked.isEmpty else { return }
+    func settleStrays() async throws {
         let pending = try await context.catalog.pendingReleases()
         let summary = try await context.catalog.summary()
         // A store with an older head needs what that leads to.
         let current = try await context.storesWithNewestHead().intersection(context.stores.writable.map(\.id))
-        let stores = summary.stores.map(\.holder).filter { current.contains($0.node.id) }
-        for holder in summary.byNode + stores
-        where answering.contains(holder.node.id) && holder.replicas.counting >= context.settings.largeFrom {
-            let known = holder.replicas.counting + pending[holder.node.id, default: PendingReleases()].copies
+        for holder in summary.byNode + summary.stores.map(\.holder) where answering.contains(holder.node.id) {
+            let (node, isPeer) = (holder.node.id, context.stores.isPeer(holder.node.id))
+            let isLarge = holder.replicas.counting >= context.settings.largeFrom
+            // A holder that was not asked may keep the head that shows this catalog to be old.
+            let releases = isLarge && result.unasked.isEmpty && (isPeer || current.contains(node))
+            let isLacking = isPeer ? summary.chunksBelowQuorum > 0 : summary.lacking(at: node) > 0
+            guard releases || isLacking else { continue }
+            let known = holder.replicas.counting + pending[node, default: PendingReleases()].copies
             do {
-                try await releaseStrays(at: holder, namesMax: known + Self.strangersMax)
+                try await settleStrays(at: holder.node, namesMax: known + Self.strangersMax, releases: releases)
             } catch is OutOfReach {
-                return leaveUnasked(holder.node.id)
+                return leaveUnasked(node)
             }
         }
     }
 
-    private func releaseStrays(at holder: NodeSummary, namesMax: Int) async throws {
-        let node = holder.node.id
+    private func settleStrays(at holder: KnownNode, namesMax: Int, releases: Bool) async throws {
+        let node = holder.id
         let hasPacks = try await context.profiles()[node]?.has(.packs) == true
         let wish: StockRequest.Wish = hasPacks ? .storedNames : .names
-        var (position, count) = (ChunkID?.none, 0)
+        var (position, count, found) = (ChunkID?.none, 0, 0)
+        defer { tell(found: found, at: node) }
         while count < namesMax, case .names(let names, let isAll)? = try await ask(node, wish, after: position) {
             let replicas = try await context.catalog.replicas(of: names)
             let unlisted = names.filter { !replicas[$0, default: []].contains { $0.node == node } }
-            let pending = try await context.catalog.arePending(unlisted, at: node)
-            let strays = try await settled(unlisted.filter { !pending.contains($0) })
-            for start in stride(from: 0, to: strays.count, by: Limits.batchMax) {
-                try await release(strays: Array(strays[start...].prefix(Limits.batchMax)), at: node)
-            }
+            let known = try await context.catalog.chunks(unlisted)
+            found += try await recordNeeded(Set(unlisted).sorted().compactMap { known[$0] }, at: holder)
+            if releases { try await release(strays: dispensable(unlisted, known, replicas, at: node), at: node) }
             guard !isAll, names.count == StockResponse.namesMax else { return }
             (position, count) = (names.last, count + names.count)
         }
+    }
+
+    /// Returns how many copies the holder proved.
+    private func recordNeeded(_ chunks: [CatalogChunk], at holder: KnownNode) async throws -> Int {
+        let inStore = !context.stores.isPeer(holder.id)
+        // Peers count with the pieces of an erasure-coded chunk, and stores with the whole of it.
+        let needed = chunks.filter {
+            SurplusRule.isNeeded($0, inStore: inStore) && (inStore ? $0.piece == nil : $0.pieces == nil)
+        }
+        let proof = UnlistedProof(context, resealer)
+        let bytesMax = ProofQuestion.batchBytes(at: holder.id, in: context)
+        var count = 0
+        for batch in ProofQuestion.batches(of: needed, bytesMax: bytesMax, size: \.sealedSize) {
+            let claim = UnlistedProof.Claim(node: holder, chunks: batch)
+            let proved = try await context.unlessOutOfReach { try await proof.record([claim]) }
+            guard let proved else { throw OutOfReach() }
+            // A holder that names what it cannot prove must not hold up the audit.
+            guard let some = proved[holder.id] else { break }
+            count += some
+        }
+        return count
+    }
+
+    private func tell(found count: Int, at node: NodeID) {
+        guard count > 0 else { return }
+        let subject = context.stores[node].map { "store \($0.store.name)" } ?? "node \(node.short)"
+        let text = "proved \(Wording.count(count, "replica")) that the catalog did not list"
+        observer(.note(Note(.copiesFound, subject: subject, text)))
     }
 
     /// Nil if the node does not answer.
@@ -62,6 +92,7 @@ extension Audit {
     }
 
     private func release(strays: [ChunkID], at node: NodeID) async throws {
+        guard !strays.isEmpty else { return }
         let releases = ReleaseChunks(context)
         let asked: Void? = try await context.unlessOutOfReach { try await releases.release(strays, at: node) }
         if asked == nil { throw OutOfReach() }
@@ -69,11 +100,40 @@ extension Audit {
 
     /// Without those that somebody may be placing just now: a backup goes on beside this, and the node's receipt may be on its way.
     /// A delegate may also have made copies of wanted chunks that it has not reported yet.
-    private func settled(_ strays: [ChunkID]) async throws -> [ChunkID] {
+    private func dispensable(
+        _ unlisted: [ChunkID], _ known: [ChunkID: CatalogChunk], _ replicas: [ChunkID: [Replica]], at node: NodeID
+    ) async throws -> [ChunkID] {
+        let pending = try await context.catalog.arePending(unlisted, at: node)
+        let strays = unlisted.filter { !pending.contains($0) }
         let hasDelegate = try await context.catalog.repairTokens().contains { $0.revokedAt == nil }
-        let longAgo = context.time.now.advanced(by: .seconds(-86_400))
+        let now = context.time.now
+        let longAgo = now.advanced(by: .seconds(-86_400))
         let isQuiet = try await context.catalog.mailboxes().first.map { $0.createdAt < longAgo } ?? true
-        let wanted = try await context.catalog.chunks(strays)
-        return strays.filter { wanted[$0].map { !hasDelegate && isQuiet && $0.createdAt < longAgo } ?? true }
+        let releasesUnknown = strays.contains { known[$0] == nil } ? try await knowsAllChunks() : false
+        return strays.filter { id in
+            guard let chunk = known[id] else { return releasesUnknown }
+            let isProved = SurplusRule.isProved(by: replicas[id, default: []], at: now)
+            return isProved && !hasDelegate && isQuiet && chunk.createdAt < longAgo
+        }
+    }
+
+    /// An unknown chunk is unwanted only if the manifests name none that the catalog lacks. If they do, the catalog
+    /// learns those, and the next audit decides.
+    private func knowsAllChunks() async throws -> Bool {
+        if let isCatalogComplete { return isCatalogComplete }
+        isCatalogComplete = false
+        guard try await context.catalog.unlearnt().isEmpty, try await context.catalog.custody().isLearnt else {
+            return false
+        }
+        do {
+            var wanted = WantedChunks(context)
+            try await wanted.addHistory()
+            if wanted.hasUnknown { try await LearnSnapshots(context).again() }
+            isCatalogComplete = !wanted.hasUnknown
+        } catch let error as ChunkUnavailable {
+            let text = "kept the replicas that the catalog does not list, because a snapshot's file list cannot be read"
+            observer(.note(Note(.recoveryGap, subject: "chunk \(error.chunk.short)", text)))
+        }
+        return isCatalogComplete == true
     }
 }

@@ -15,7 +15,7 @@ package actor Audit {
     let context: OwnerContext
     let resealer: SourceResealer
     let rolls: RollCall
-    private let observer: Observer
+    let observer: Observer
     let progress: ProgressMeter<AuditProgress>
     private(set) var nodes: [NodeID: KnownNode] = [:]
     /// Nodes that are not asked any more in this run.
@@ -35,6 +35,8 @@ package actor Audit {
     var result = AuditResult()
     private let isFromSource: Bool
     var rule: ProofRule
+    /// Whether the catalog knows every chunk that the history leads to; nil until a stray makes that matter.
+    var isCatalogComplete: Bool?
 
     /// Replicas planned at once.
     static let pageSize = 384
@@ -74,7 +76,7 @@ package actor Audit {
             try await auditReturned(present.filter { node == nil || $0 == node }, only: wanted)
             guard wanted == nil else { break }
             try await StoreCheck(context).run(answering, audited: answering)
-            try await releaseStrays()
+            try await settleStrays()
         case .due:
             isScheduled = true
             _ = try await nodes.keys.sorted().concurrently { try await self.auditDue(on: $0) }

@@ -35,10 +35,11 @@ struct ProofQuestion: Sendable {
 
     /// Splits chunks into as many questions as it takes. A batch ends with the chunk that brings it to `bytesMax`.
     static func batches<Chunk>(of chunks: [Chunk], bytesMax: Int, size: (Chunk) -> Int) -> [[Chunk]] {
+        let chunksMax = MessageKind.sumsRequest.chunksMax
         var batches: [[Chunk]] = []
         var bytes = 0
         for chunk in chunks {
-            if batches.isEmpty || bytes >= bytesMax || batches[batches.count - 1].count >= Limits.batchMax {
+            if batches.isEmpty || bytes >= bytesMax || batches[batches.count - 1].count >= chunksMax {
                 batches.append([])
                 bytes = 0
             }

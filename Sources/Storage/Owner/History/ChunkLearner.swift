@@ -51,6 +51,12 @@ actor ChunkLearner {
         known.formUnion(ChunkSet(try await context.catalog.numbers(of: Array(seen)).values))
     }
 
+    /// The chunks of a snapshot list, and those of its index.
+    nonisolated func learn(listIn content: HeadContent) async throws {
+        try await learn(ChunkFetcher(context).listChunks(in: content), purpose: .metadata)
+        if content.isIndexed { try await keep(content.list) }
+    }
+
     /// All that a snapshot needs.
     /// - Throws: `ChunkUnavailable` when its manifest cannot be read: then some of its chunks are known to nobody.
     nonisolated func learn(_ snapshot: Snapshot) async throws {
@@ -124,7 +130,12 @@ actor ChunkLearner {
         var (replicas, readable) = ([AcceptedReplica](), Set<ChunkID>())
         for store in context.stores.attached {
             let pieces = store.store.role == nil ? batch.filter(\.liesInPieces).flatMap(\.held) : []
-            let copies = try await StoreCopies(context).find(batch.map(\.whole) + pieces, at: store.id)
+            let copies: [AcceptedReplica]
+            do {
+                copies = try await StoreCopies(context).find(batch.map(\.whole) + pieces, at: store.id)
+            } catch let error as FabricError where error.isSilence {
+                throw Failure.unanswered(by: store.store, error)
+            }
             readable.formUnion(copies.map(\.replica.chunk))
             if store.store.role != nil { replicas += copies }
         }
@@ -161,9 +172,7 @@ actor ChunkLearner {
 
     private func find(_ chunks: [ChunkHandle]) async throws -> [ChunkID: [SignedReceipt]] {
         var found: [ChunkID: [SignedReceipt]] = [:]
-        for start in stride(from: 0, to: chunks.count, by: ReceiptEnvelope.receiptsMax) {
-            found.merge(try await find(some: Array(chunks[start...].prefix(ReceiptEnvelope.receiptsMax)))) { $1 }
-        }
+        for page in chunks.pages(of: Locator.pageSize) { found.merge(try await find(some: page)) { $1 } }
         return found
     }
 
@@ -174,13 +183,8 @@ actor ChunkLearner {
         var taken: [AcceptedReplica] = []
         for (node, mine) in Dictionary(grouping: receipts, by: \.receipt.node).sorted(by: { $0.key < $1.key }) {
             do {
-                var answers: [StandingAnswer] = []
                 let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
-                for start in stride(from: 0, to: chunks.count, by: Limits.batchMax) {
-                    answers += try await NodeRequests(context).renew(
-                        Array(chunks[start...].prefix(Limits.batchMax)), at: node
-                    ).answers
-                }
+                let answers = try await NodeRequests(context).renew(chunks, at: node)
                 taken += zip(mine, answers).compactMap { signed, answer in
                     answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, Reception(context)) }
                 }

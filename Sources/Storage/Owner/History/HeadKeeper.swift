@@ -102,8 +102,9 @@ package struct HeadKeeper: Sendable {
     /// Tells whoever recovers with the words of these keys that there are newer ones. No catalog has that head: it is no part of the history
     /// that goes on. One chunk vouches for it, so that it takes no place from the head that does: a chunk speaks for one.
     func takeLeave(after last: HeadRecord, for successor: HeadKey, at nodes: Set<NodeID>) async throws {
-        let content = try context.keys.content(of: last)
-        let head = try next(after: last, content: HeadContent(list: content.list, successor: successor))
+        var content = try context.keys.content(of: last)
+        content.successor = successor
+        let head = try next(after: last, content: content)
         for node in nodes.sorted() {
             let vouchers = try await vouchers(at: node)
             guard vouchers.count > 1, let one = vouchers.last else { continue }
@@ -203,7 +204,7 @@ package struct HeadKeeper: Sendable {
     private func covered(by head: HeadRecord) async throws -> Set<HeadMark> {
         do {
             let content = try context.keys.content(of: head)
-            return Set(try await ChunkFetcher(context).snapshotList(in: content.list).history)
+            return Set(try await ChunkFetcher(context).snapshotList(in: content).history)
         } catch let error as CatalogError {
             throw error
         } catch {

@@ -29,7 +29,7 @@ package struct HistoryWriter: Sendable {
         let previous: HeadRecord?
         let adding: [Snapshot]
         let forgetting: Set<SnapshotID>
-        let list: [ChunkRef]
+        let content: HeadContent
         let custody: CustodyAddition?
     }
 
@@ -41,7 +41,6 @@ package struct HistoryWriter: Sendable {
     }
 
     private let context: OwnerContext
-    private static let listSizeMax = HeadContent.chunksMax * SealedChunk.plainSizeMax
 
     package init(_ context: OwnerContext) { self.context = context }
 
@@ -105,7 +104,7 @@ package struct HistoryWriter: Sendable {
             custody: custody.part)
         return Draft(
             change: change, previous: previous, adding: adding, forgetting: forgetting,
-            list: try await submit(list, to: stage), custody: custody.addition)
+            content: try await submit(list, to: stage), custody: custody.addition)
     }
 
     /// What the custody log says of a change.
@@ -134,19 +133,18 @@ package struct HistoryWriter: Sendable {
         }
     }
 
-    private func submit(_ list: SnapshotList, to stage: SealingStage) async throws -> [ChunkRef] {
+    private func submit(_ list: SnapshotList, to stage: SealingStage) async throws -> HeadContent {
         let bytes = try context.listEncoder.encode(list)
-        guard bytes.count <= Self.listSizeMax else {
-            throw Failure(
-                .failed,
-                "the snapshot list would exceed its limit of \(Wording.bytes(Self.listSizeMax)); nothing was changed",
-                hint: "remove old snapshots with `quloud forget`")
-        }
         var refs: [ChunkRef] = []
         for range in list.chunkRanges(ofSize: bytes.count) {
             refs.append(try await place(bytes[range], through: stage))
         }
-        return refs
+        guard refs.count > HeadContent.chunksMax else { return HeadContent(list: refs) }
+        var index: [ChunkRef] = []
+        for page in refs.pages(of: HeadContent.indexRefsMax) {
+            index.append(try await place(ChunkRef.encode(page)[...], through: stage))
+        }
+        return HeadContent(list: index, isIndexed: true)
     }
 
     private func place(_ part: ArraySlice<UInt8>, through stage: SealingStage) async throws -> ChunkRef {
@@ -155,7 +153,7 @@ package struct HistoryWriter: Sendable {
 
     /// `nil` when somebody else wrote history since the draft was begun.
     private func sign(_ draft: Draft) async throws -> Written? {
-        let head = try HeadKeeper(context).next(after: draft.previous, content: HeadContent(list: draft.list))
+        let head = try HeadKeeper(context).next(after: draft.previous, content: draft.content)
         var ring: [UInt8]?
         if case .keys = draft.change { ring = try await context.vaults.sealed() }
         let isNewest = try await context.catalog.advance(

@@ -17,9 +17,9 @@ struct HolderRenewal: Sendable {
     mutating func renew(_ replicas: [Replica]) async throws -> Bool {
         let left =
             hasPacks && replicas.count >= context.settings.neighboursFrom ? try await renewByPack(replicas) : replicas
-        for start in stride(from: 0, to: left.count, by: Limits.batchMax) {
+        for page in left.pages(of: MessageKind.renewRequest.chunksMax) {
             // In order of id, which tells the holder nothing of files.
-            let batch = left[start...].prefix(Limits.batchMax).sorted { $0.chunk < $1.chunk }
+            let batch = page.sorted { $0.chunk < $1.chunk }
             guard let count = try await RenewLeases(context).renew(batch, at: node) else { return false }
             sum.renewed += count
             sum.refused += batch.count - count

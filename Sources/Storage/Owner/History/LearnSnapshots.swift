@@ -7,6 +7,14 @@ package struct LearnSnapshots: Sendable {
 
     package init(_ context: OwnerContext) { self.context = context }
 
+    /// Brings back the rows of chunks that snapshots need and the catalog has lost.
+    /// - Throws: `ChunkUnavailable` if a manifest cannot be read.
+    func again() async throws {
+        let holders = Set(try await Discovery(context).holders().map(\.node))
+        let learner = ChunkLearner(context, holders: holders, isForNews: true)
+        for snapshot in try await context.catalog.allSnapshots().reversed() { try await learner.learn(snapshot) }
+    }
+
     package func run() async throws {
         let unlearnt = try await context.catalog.unlearnt()
         let isLogLearnt = try await context.catalog.custody().isLearnt

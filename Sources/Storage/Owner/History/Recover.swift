@@ -293,9 +293,9 @@ package struct Recover: Sendable {
     private func list(of head: CatalogHead, learner: ChunkLearner) async throws -> SnapshotList {
         let content = try context.keys.content(of: head)
         // Read first: a list that nobody gives back is not wanted any more, and must not be missed for ever.
-        let list = try await ChunkFetcher(context).snapshotList(in: content.list)
+        let list = try await ChunkFetcher(context).snapshotList(in: content)
         try await context.vaults.join(list.ring)
-        try await learner.learn(content.list, purpose: .metadata)
+        try await learner.learn(listIn: content)
         return list
     }
 }

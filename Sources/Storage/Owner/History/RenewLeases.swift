@@ -82,7 +82,7 @@ package struct RenewLeases: Sendable {
         guard !known.isEmpty, known.count == replicas.count else { return 0 }
         let answers: [StandingAnswer]
         do {
-            answers = try await NodeRequests(context).renew(known, at: node).answers
+            answers = try await NodeRequests(context).renew(known, at: node)
         } catch let error as FabricError where error.kind != .unreachable {
             try Task.checkCancellation()
             return nil

@@ -53,7 +53,7 @@ package struct VerifyCustody: Sendable {
         }
         guard let head = try await context.catalog.head() else { return nil }
         let content = try context.keys.content(of: head)
-        let tail = try await fetcher.snapshotList(in: content.list).custody.tail
+        let tail = try await fetcher.snapshotList(in: content).custody.tail
         return tail.indices.contains(place) ? tail[place] : nil
     }
 }

@@ -88,15 +88,9 @@ package struct FillStores: Sendable {
 
     /// Without those that the store turns out to have, as after a recovery from elsewhere.
     private func lacking(_ numbers: Range<Int>, at store: KnownStore) async throws -> [CatalogChunk] {
-        let chunks = try await context.catalog.chunks(lackingAt: store.id, numbered: numbers)
+        let chunks = try await context.catalog.chunks(lackingAt: store.id, numbered: numbers, withUnplaced: false)
         guard !chunks.isEmpty else { return [] }
-        let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
-        // Its word does not outweigh a failed proof.
-        let unknown = chunks.filter { chunk in
-            guard let known = replicas[chunk.id]?.first(where: { $0.node == store.id }) else { return true }
-            if case .lost(.admitted, _) = known.state { return true }
-            return false
-        }
+        let unknown = try await context.unrecorded(chunks, in: store.id)
         let found = try await StoreCopies(context).find(unknown.map(\.handle), at: store.id)
         if !found.isEmpty { try await context.catalog.record(found) }
         let held = Set(found.map(\.replica.chunk))

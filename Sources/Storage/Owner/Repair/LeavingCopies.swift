@@ -91,15 +91,8 @@ struct LeavingCopies: Sendable {
             let rows = try await context.catalog.replicas(of: all)
             let strays = all.filter { id in !rows[id, default: []].contains { $0.node == node } }
             guard !strays.isEmpty else { continue }
-            do {
-                let handles = try await context.handles(of: strays)
-                for start in stride(from: 0, to: handles.count, by: Limits.batchMax) {
-                    let some = Array(handles[start..<min(start + Limits.batchMax, handles.count)])
-                    _ = try await NodeRequests(context).release(some, at: node)
-                }
-            } catch let error as FabricError where !error.isOfBroker {
-                return
-            }
+            let handles = try await context.handles(of: strays)
+            guard try await ReleaseChunks(context).ask(node, for: handles) != nil else { return }
         }
     }
 }

@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudHolder
 import QuloudOwner
 
-/// Finds the copies that an own store has lost, without reading its data, and tells the catalog.
+/// Finds the copies that an own store has lost or the catalog has overlooked, without reading the store's data.
 struct StoreComparison: Sendable {
     private let context: OwnerContext
     private let store: OwnStore
@@ -10,6 +10,8 @@ struct StoreComparison: Sendable {
     private let listing: StoreListing
     private let index: any ChunkIndex
     private let note: @Sendable (Note) -> Void
+    /// Chunk numbers that are looked at in one call of the catalog.
+    private static let stretch = 1024
 
     init(_ context: OwnerContext, _ store: OwnStore, _ holder: StoreHolder, note: @escaping @Sendable (Note) -> Void) {
         (self.context, self.store, self.note) = (context, store, note)
@@ -46,6 +48,28 @@ struct StoreComparison: Sendable {
             position = (last.chunk, last.node)
         }
         tell(lost: count)
+    }
+
+    /// Records the copies that the index has and the catalog does not, as after a recovery that overlooked them.
+    func findUnlisted() async throws {
+        let summary = try await context.catalog.summary()
+        let counted = summary.stores.first { $0.holder.node.id == store.id }?.holder.replicas.counting ?? 0
+        guard summary.lacking(at: store.id) + summary.chunksUnplaced > 0 else { return }
+        guard try await index.usage().chunks > counted else { return }
+        var count = 0
+        for start in stride(from: 0, through: try await context.catalog.lastChunkNumber(), by: Self.stretch) {
+            try Task.checkCancellation()
+            let lacking = try await context.catalog.chunks(
+                lackingAt: store.id, numbered: start..<start + Self.stretch, withUnplaced: true)
+            let unrecorded = try await context.unrecorded(lacking, in: store.id)
+            let found = try await listing.keep(unrecorded.map(\.id))
+            if !found.isEmpty { try await context.record(found, foundIn: holder.node) }
+            count += found.count
+        }
+        guard count > 0 else { return }
+        try await context.note(about: store.id) { $0.outOfReach = 0 }
+        let text = "found \(Wording.count(count, "chunk")) that the catalog did not list"
+        note(Note(.copiesFound, subject: "store \(store.name)", text))
     }
 
     /// A store that has lost its head is behind, and so gets it again. Damaged key files are written again at once.

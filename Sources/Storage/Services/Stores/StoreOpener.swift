@@ -49,6 +49,8 @@ struct StoreOpener: Sendable {
             try await comparison.run(trustingTables: index.state == .new || holder.writeObstacle != nil)
         }
         try await comparison.checkCatalog(always: index.state != .whole)
+        // Before the store is used, and so before anything can empty its trash.
+        if mayWrite, store.role != nil { try await comparison.findUnlisted() }
         try await comparison.checkHead()
         try await index.complete()
         guard context.settings.readsOnly else { return }

@@ -34,7 +34,8 @@ final class CheatingHolder: Sendable {
         (settings.reserveFreeBytes, settings.auditRate) = (0, auditRate)
         context = HolderContext(
             keys: keys, index: index, heads: index, blobs: store, fabric: connection, time: clock,
-            entropy: SeededEntropy(seed: UInt64(number)), settings: settings, isOwn: { _ in false }, note: { _ in })
+            entropy: SeededEntropy(seed: UInt64(number)), settings: settings, isOwn: { _ in false },
+            note: LimitWatch.take)
     }
 
     func serve() {

@@ -64,7 +64,7 @@ struct GreenHolder: Sendable {
             keys: keys, index: disk.index, heads: disk.index, blobs: disk.blobs, fabric: fabric, time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false },
             witnessing: InMemoryWitnessStore(),
-            requestHandlers: { extensions.requestHandlers }, note: { _ in })
+            requestHandlers: { extensions.requestHandlers }, note: LimitWatch.take)
         let service = HolderService(context, scrubWithin: .seconds(30 * 86_400), logger: stage.logger(member.name))
         var services = stage.services(of: keys.id, owner: nil)
         services.roles.holder = { service }

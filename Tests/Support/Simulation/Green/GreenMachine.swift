@@ -53,9 +53,10 @@ struct GreenMachine: Sendable {
     /// - Parameter words: stands for the secret that the recovery words encode.
     init(
         _ name: String, words: UInt8, disk: Disk, tree: InMemoryTree, sets: [BackupSet], on stage: GreenStage,
-        isAlone: Bool = false
+        isAlone: Bool = false, largeFrom: Int = OwnerSettings().largeFrom
     ) async throws {
         var settings = stage.plan.settings
+        settings.largeFrom = largeFrom
         settings.isAlone = isAlone
         (self.name, self.disk, self.stage) = (name, disk, stage)
         try await disk.catalog.setQuorum(to: stage.plan.settings.quorum)

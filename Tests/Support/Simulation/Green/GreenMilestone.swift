@@ -47,5 +47,6 @@ enum GreenMilestone: String, CaseIterable {
     case storePruned = "own store: released pruned chunks"
     case storeSampled = "own store: a bucket was sampled within its limit"
     case storeJoined = "own store: peers got the history of a node that was alone"
+    case storeForgotten = "own store: the catalog forgot copies, and none was released"
     case storeGreen = "own store: healthy is green"
 }

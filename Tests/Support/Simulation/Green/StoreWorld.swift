@@ -58,6 +58,7 @@ final class StoreWorld {
         }
         try await examine(thoroughly: true)
         try await checkHealthyIsGreen()
+        try await checkLastCopies(after: CatalogLoss.allCases[Int(seed / 3) % CatalogLoss.allCases.count])
     }
 
     func end() async {
@@ -178,9 +179,10 @@ final class StoreWorld {
         await keeper?.close()
         owner.end()
         for number in stores.indices where losingIndexes { stores[number].index = InMemoryChunkIndex() }
+        // Audits release unlisted copies, as they do at the size of real data.
         owner = try await GreenMachine(
             "owner", words: words, disk: owner.disk, tree: sources.tree, sets: [set], on: stage,
-            isAlone: holders.isEmpty)
+            isAlone: holders.isEmpty, largeFrom: 2)
         keeper = try await attach(stores, to: owner, mayWrite: true)
     }
 
@@ -197,7 +199,9 @@ final class StoreWorld {
             false
         }
         let keeper = StoreKeeper(machine.service.context, ports: ports, isDaemon: false, mayWrite: mayWrite) {
-            [stage] in stage.log("    \($0.subject): \($0.text)")
+            [stage] note in
+            LimitWatch.take(note)
+            stage.log("    \(note.subject): \(note.text)")
         }
         try await keeper.configure(stores.map(\.own))
         await machine.service.context.stores.lookAgain.value()

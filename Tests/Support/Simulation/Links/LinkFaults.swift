@@ -123,6 +123,7 @@ final class LinkFaults: Sendable {
 
     private func tell(_ lie: LinkFault, about crossing: LinkCrossing, in world: LinkWorld) -> LinkFate {
         let frame = crossing.frame
+        if [.wrongBytes, .chainCorrupted, .forged].contains(lie) { world.scheduler.limits.expectDamage() }
         let earlier = state.withLock { $0.sent[crossing.from, default: []] }
         let (members, endpoints) = (world.members.sorted(), world.machines.map(\.endpoint))
         return world.draw { draw -> LinkFate in

@@ -38,6 +38,10 @@ enum Invariant: String, Sendable, CaseIterable {
     case membersAgree = "members-agree"
     /// 19: a change of settings, or a component that fails, disturbs only what depends on it.
     case reloadInPlace = "reload-in-place"
+    /// 20: no release takes the last copy of a chunk that a kept snapshot needs, whatever the catalog has forgotten.
+    case lastCopyKept = "last-copy-kept"
+    /// 21: no node sends a request that another refuses as too large.
+    case withinLimits = "within-limits"
     /// Nothing waits for ever.
     case terminates
 }

@@ -13,6 +13,7 @@ extension Scheduler {
         }
         fabric.close()
         _ = drain(steps: 500_000)
-        return problem.withLock { $0 } ?? (ending == .done ? nil : "it did not come to its end: \(ending)")
+        return problem.withLock { $0 } ?? limits.problem
+            ?? (ending == .done ? nil : "it did not come to its end: \(ending)")
     }
 }

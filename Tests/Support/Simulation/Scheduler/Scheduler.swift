@@ -48,6 +48,7 @@ final class Scheduler: Sendable {
     private let runner = Runner()
     /// The only thread that runs jobs: another one would run beside the seed's order.
     private let thread = pthread_self()
+    let limits = LimitWatch()
 
     init(seed: UInt64, stepsMax: Int = 4_000_000) {
         state = Mutex(State(draw: Draw(seed: seed, stream: 1)))

@@ -114,9 +114,11 @@ extension MountedCatalog: ReplicaCatalog {
         try await look()
         return try await inner.replicasLostBySilence(on: node, after: chunk, limit: limit)
     }
-    func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) async throws(CatalogError) -> [CatalogChunk] {
+    func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>, withUnplaced: Bool) async throws(CatalogError)
+        -> [CatalogChunk]
+    {
         try await look()
-        return try await inner.chunks(lackingAt: store, numbered: numbers)
+        return try await inner.chunks(lackingAt: store, numbered: numbers, withUnplaced: withUnplaced)
     }
 
     func setRole(_ role: StoreRole?, of store: KnownNode) async throws(CatalogError) {

@@ -140,6 +140,7 @@ final class HolderProcess: Sendable {
             time: clock, entropy: world.freshEntropy(), settings: settings, isOwn: isOwn,
             witnessing: ObservedWitness(inner: stores.witnessing, onlooker: onlooker),
             note: { [number] note in
+                LimitWatch.take(note)
                 world.oracle.sees([Array(note.subject.utf8), Array(note.text.utf8)], in: "a holder's log")
                 world.log("holder \(number): \(note.subject) \(note.text)")
             })

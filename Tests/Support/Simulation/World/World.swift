@@ -210,6 +210,8 @@ final class World: Sendable {
             if draw.chance(profile.unconfirmed) { return .unconfirmed }
             return .pass
         }
+        if case .replace = fate, case .question = crossing.kind { scheduler.limits.expectDamage() }
+        if case .replace = fate, crossing.kind == .ticket { scheduler.limits.expectDamage() }
         state.withLock { $0.previous[crossing.kind] = crossing.bytes }
         note(fate, crossing.kind)
         return fate

@@ -28,7 +28,7 @@ struct YearHolder: Sendable {
         let context = HolderContext(
             keys: keys, index: index, heads: index, blobs: InMemoryBlobStore(totalBytes: 1 << 40), fabric: connection,
             time: clock, entropy: SeededEntropy(seed: UInt64(number)), settings: settings, isOwn: { _ in false },
-            note: { _ in })
+            note: LimitWatch.take)
         let service = HolderService(context, scrubWithin: .seconds(30 * 86_400), logger: .silent)
         work = Task { _ = await service.run {} }
     }

@@ -23,9 +23,14 @@ extension ReplicaCatalogConformance {
                 [summary.chunksBelowQuorum, summary.chunksWithoutReplica], is: [below, without], "counts \(what)")
             try require(summary.byNode.map(\.node.id), is: [.numbered(5), .numbered(6)], "peers \(what)")
             try require(try await catalog.nextAudits()[store.id] == nil, is: true, "audits \(what)")
-            let lacking = try await catalog.chunks(lackingAt: store.id, numbered: 0..<100).map(\.id)
+            let lacking = try await catalog.chunks(lackingAt: store.id, numbered: 0..<100, withUnplaced: false).map(
+                \.id)
             try require(lacking, is: role == nil ? ids : [.numbered(3)], "what it lacks \(what)")
             try require(summary.lacking(at: store.id), is: lacking.count, "how much it lacks \(what)")
         }
+        try await catalog.accept(losses: [.numbered(1), .numbered(2), .numbered(3)])
+        let placed = try await catalog.chunks(lackingAt: store.id, numbered: 0..<100, withUnplaced: false)
+        let all = try await catalog.chunks(lackingAt: store.id, numbered: 0..<100, withUnplaced: true)
+        try require(placed.count < 3 && all.count == 3, "a loss that was accepted is listed only with the unplaced")
     }
 }

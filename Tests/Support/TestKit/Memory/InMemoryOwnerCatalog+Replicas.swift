@@ -132,11 +132,12 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
         }
     }
 
-    package func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) async throws(CatalogError)
+    package func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>, withUnplaced: Bool)
+        async throws(CatalogError)
         -> [CatalogChunk]
     {
         state.withLock { state in
-            let lacking = state.placed.filter { id in
+            let lacking = (withUnplaced ? Set(state.numbers.keys) : state.placed).filter { id in
                 let copy = state.replicas[id]?[store]?.state
                 return numbers.contains(state.place(id)) && copy != .valid && copy != .unproved
             }

@@ -52,7 +52,7 @@ package struct HeadPut: Sendable, Equatable {
     }
 
     func write(to writer: inout WireWriter) {
-        writer.put(long: head)
+        writer.put(long: head, atMost: Limits.headSizeMax)
         writer.put(replaced)
         writer.put(raw: signature)
     }

@@ -13,8 +13,8 @@ package struct Instalment: Sendable, Equatable {
 
     package var encoded: [UInt8] {
         var writer = WireWriter(.instalment, capacity: 8 + requests.reduce(0) { $0 + 4 + $1.count })
-        writer.put(requests.count, as: UInt8.self)
-        for request in requests { writer.put(long: request) }
+        writer.put(requests.count, as: UInt8.self, atMost: Self.requestsMax)
+        for request in requests { writer.put(long: request, atMost: Self.requestSizeMax) }
         return writer.bytes
     }
 

@@ -52,6 +52,7 @@ package enum MessageKind: UInt8, Sendable {
     case neighbourRequest = 50
     case punchRequest = 51
     case punchResponse = 52
+    case requestRefusal = 53
     case clusterRequest = 56
     case clusterPlan = 57
     case hostOffer = 58
@@ -65,6 +66,16 @@ package enum MessageKind: UInt8, Sendable {
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4
+
+    /// How many chunks one request of this kind may name. Senders page by it, and encoder and parser both check it.
+    package var chunksMax: Int {
+        switch self {
+        case .retrieveRequest: 1
+        case .locateRequest: ReceiptEnvelope.receiptsMax
+        case .headPut: Limits.headVouchersMax
+        default: Limits.batchMax
+        }
+    }
 }
 
 extension WireWriter {

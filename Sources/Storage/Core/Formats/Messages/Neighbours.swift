@@ -30,7 +30,7 @@ package struct Neighbours: Sendable, Equatable {
             writer.put(UInt8(1))
             for span in [lease, guardFor] { writer.put(UInt32(clamping: span.components.seconds)) }
         }
-        writer.put(chunks.count, as: UInt16.self)
+        writer.put(chunks.count, as: UInt16.self, atMost: Self.chunksMax)
         for chunk in chunks { writer.put(chunk) }
     }
 

@@ -20,6 +20,19 @@ package struct OwnershipRequest: Sendable, Equatable {
         /// One of the chunks is enough: who has a chunk at a node may leave a head there.
         case keepHead(HeadPut)
         case neighbours(Neighbours)
+
+        package var kind: MessageKind {
+            switch self {
+            case .retrieve: .retrieveRequest
+            case .locate: .locateRequest
+            case .renew: .renewRequest
+            case .release: .releaseRequest
+            case .discard: .discardRequest
+            case .commit: .storeCommit
+            case .keepHead: .headPut
+            case .neighbours: .neighbourRequest
+            }
+        }
     }
 
     package static let domain = "quloud/v1/ownership"
@@ -34,18 +47,7 @@ package struct OwnershipRequest: Sendable, Equatable {
         self.chunks = chunks
     }
 
-    package var kind: MessageKind {
-        switch terms {
-        case .retrieve: .retrieveRequest
-        case .locate: .locateRequest
-        case .renew: .renewRequest
-        case .release: .releaseRequest
-        case .discard: .discardRequest
-        case .commit: .storeCommit
-        case .keepHead: .headPut
-        case .neighbours: .neighbourRequest
-        }
-    }
+    package var kind: MessageKind { terms.kind }
 
     private func unsigned() -> WireWriter {
         var writer = WireWriter(kind, capacity: 256 + chunks.count * 96)
@@ -58,12 +60,12 @@ package struct OwnershipRequest: Sendable, Equatable {
             writer.put(UInt32(clamping: guardFor.components.seconds))
         case .commit(let winners, let run):
             writer.put(run)
-            writer.put(winners.count, as: UInt8.self)
-            for node in winners.prefix(Limits.excludedMax) { writer.put(node) }
+            writer.put(winners.count, as: UInt8.self, atMost: Limits.excludedMax)
+            for node in winners { writer.put(node) }
         case .keepHead(let put): put.write(to: &writer)
         case .neighbours(let neighbours): neighbours.write(to: &writer)
         }
-        writer.put(chunks.count, as: UInt16.self)
+        writer.put(chunks.count, as: UInt16.self, atMost: kind.chunksMax)
         for chunk in chunks { writer.put(chunk) }
         return writer
     }
@@ -71,7 +73,7 @@ package struct OwnershipRequest: Sendable, Equatable {
     /// The proof of one chunk signs this: which chunk, and the hash of the request without proofs.
     private static func transcript(of chunk: ChunkID, body: Bytes32) -> [UInt8] { chunk.value.bytes + body.bytes }
 
-    /// The message, with a proof for each chunk by its key pair.
+    /// The message, with a proof for each chunk by its key pair. Empty if it exceeds a limit.
     package func signed(
         with keys: (ChunkID) throws(CryptoError) -> ClaimKeys, entropy: any Entropy
     ) throws(CryptoError) -> [UInt8] {
@@ -93,7 +95,7 @@ package struct OwnershipRequest: Sendable, Equatable {
             let context = try RequestContext(from: &reader)
             let terms = try readTerms(of: kind, from: &reader)
             let count = Int(try reader.integer(UInt16.self))
-            guard (1...Limits.batchMax).contains(count) else { throw MessageError.oversized }
+            guard (1...kind.chunksMax).contains(count) else { throw MessageError.oversized }
             var chunks: [ChunkID] = []
             for _ in 0..<count { chunks.append(try reader.id()) }
             // One chunk named a thousand times would cost a thousand reads or proofs.

@@ -14,16 +14,19 @@ package struct ProofRequest: Sendable, Equatable {
         self.chunks = chunks
     }
 
+    private static func kind(wantsSums: Bool) -> MessageKind { wantsSums ? .sumsRequest : .proofOfStorageRequest }
+
     private func untagged() -> WireWriter {
-        var writer = WireWriter(wantsSums ? .sumsRequest : .proofOfStorageRequest, capacity: 256 + chunks.count * 48)
+        let kind = Self.kind(wantsSums: wantsSums)
+        var writer = WireWriter(kind, capacity: 256 + chunks.count * 48)
         context.write(to: &writer)
         writer.put(seed)
-        writer.put(chunks.count, as: UInt16.self)
+        writer.put(chunks.count, as: UInt16.self, atMost: kind.chunksMax)
         for chunk in chunks { writer.put(chunk) }
         return writer
     }
 
-    /// The message, with a tag for each chunk made by its pairwise key.
+    /// The message, with a tag for each chunk made by its pairwise key. Empty if it exceeds a limit.
     package func tagged(with keys: (ChunkID) -> [UInt8]) -> [UInt8] {
         var writer = untagged()
         let hash = SHA256.hash(writer.bytes)
@@ -47,11 +50,12 @@ package struct ProofRequest: Sendable, Equatable {
     package static func parse(_ bytes: [UInt8]) throws(MessageError) -> (request: ProofRequest, tags: Tags) {
         do {
             let wantsSums = (try? WireReader(bytes, expecting: .sumsRequest)) != nil
-            var reader = try WireReader(bytes, expecting: wantsSums ? .sumsRequest : .proofOfStorageRequest)
+            let kind = kind(wantsSums: wantsSums)
+            var reader = try WireReader(bytes, expecting: kind)
             let context = try RequestContext(from: &reader)
             let seed = try reader.bytes32()
             let count = Int(try reader.integer(UInt16.self))
-            guard (1...Limits.batchMax).contains(count) else { throw MessageError.oversized }
+            guard (1...kind.chunksMax).contains(count) else { throw MessageError.oversized }
             var chunks: [ChunkID] = []
             for _ in 0..<count { chunks.append(try reader.id()) }
             // One chunk named a thousand times would cost a thousand reads or proofs.

@@ -59,7 +59,7 @@ package struct StoreRequest: Sendable, Equatable {
         var writer = WireWriter(.storeRequest, capacity: 352 + excluded.count * 32)
         writer.put(chunk)
         writer.put(node?.value ?? Bytes32())
-        writer.put(size, as: UInt32.self)
+        writer.put(size, as: UInt32.self, atMost: Limits.sealedChunkSizeMax)
         writer.put(UInt8(clamping: slot))
         writer.put(UInt32(clamping: lease.components.seconds))
         writer.put(UInt32(clamping: guardFor.components.seconds))
@@ -67,8 +67,8 @@ package struct StoreRequest: Sendable, Equatable {
         writer.put(ownershipKey.encoded)
         writer.put(mailbox)
         writer.put(raw: group)
-        writer.put(excluded.count, as: UInt8.self)
-        for node in excluded.prefix(Limits.excludedMax) { writer.put(node) }
+        writer.put(excluded.count, as: UInt8.self, atMost: Limits.excludedMax)
+        for node in excluded { writer.put(node) }
         writer.put(issued)
         writer.put(expires)
         return writer

@@ -26,7 +26,7 @@ package struct WitnessRequest: Sendable, Equatable {
 
     /// - Parameter message: all but the signature.
     package static func signed(_ message: [UInt8], by keys: Ed25519.KeyPair) -> [UInt8] {
-        message + keys.sign(transcript(message[...]))
+        message.isEmpty ? [] : message + keys.sign(transcript(message[...]))
     }
 
     private static func transcript(_ message: ArraySlice<UInt8>) -> [UInt8] {
@@ -40,10 +40,10 @@ package struct WitnessRequest: Sendable, Equatable {
         var writer = WireWriter(.witnessRequest, capacity: 512 + proof.count * 32 + note.count)
         context.write(to: &writer)
         writer.put(owner)
-        writer.put(long: note)
+        writer.put(long: note, atMost: Limits.checkpointSizeMax)
         writer.put(from)
-        writer.put(proof.count, as: UInt8.self)
-        for hash in proof.prefix(MerkleProof.countMax) { writer.put(hash) }
+        writer.put(proof.count, as: UInt8.self, atMost: MerkleProof.countMax)
+        for hash in proof { writer.put(hash) }
         return writer.bytes
     }
 

@@ -9,6 +9,10 @@ extension SnapshotList {
     /// so often that it is cut to share most chunks with the list before it.
     /// - Parameter size: of the encoded list.
     package func chunkRanges(ofSize size: Int) -> [Range<Int>] {
+        // Such a list needs an index anyway, and that has space for any number of chunks.
+        if size > HeadContent.chunksMax * SealedChunk.plainSizeMax {
+            return Self.ranges(between: stableCuts(size, step: Self.smallestStep))
+        }
         if size > Self.uncutMax, snapshots.contains(where: \.isOfObject) {
             for doublings in 0...10 {
                 let ranges = Self.ranges(between: stableCuts(size, step: Self.smallestStep << doublings))

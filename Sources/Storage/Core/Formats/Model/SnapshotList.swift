@@ -79,43 +79,6 @@ extension SnapshotList {
     }
 }
 
-/// What a catalog head points to.
-package struct HeadContent: Sendable, Equatable {
-    /// The chunks of the snapshot list, in order.
-    package let list: [ChunkRef]
-    /// The owner has other keys since: the last head under these ones names them.
-    package let successor: HeadKey?
-    package static let chunksMax = 40
-
-    package init(list: [ChunkRef], successor: HeadKey? = nil) {
-        self.list = list
-        self.successor = successor
-    }
-
-    package var encoded: [UInt8] {
-        var writer = WireWriter(capacity: 8 + list.count * WireWriter.refCount)
-        writer.put(UInt8(1))
-        writer.put(list.count, as: UInt16.self)
-        for ref in list { writer.put(ref) }
-        writer.put(successor ?? HeadKey(Bytes32()))
-        return writer.bytes
-    }
-
-    package init(encoded: [UInt8]) throws(WireError) {
-        var reader = WireReader(encoded)
-        let version = try reader.integer(UInt8.self)
-        guard version == 1 else { throw .newerVersion(version) }
-        let count = Int(try reader.integer(UInt16.self))
-        guard count <= Self.chunksMax else { throw .outOfRange("chunks of the snapshot list") }
-        var list: [ChunkRef] = []
-        for _ in 0..<count { list.append(try reader.ref()) }
-        let successor = try reader.id(HeadKey.self)
-        try reader.finish()
-        self.list = list
-        self.successor = successor == HeadKey(Bytes32()) ? nil : successor
-    }
-}
-
 extension WireWriter {
     package mutating func put(_ snapshot: Snapshot) {
         put(snapshot.id)

@@ -88,10 +88,10 @@ package struct RepairPage: Sendable, Equatable {
 
     package func write(to writer: inout WireWriter) {
         writer.put(number)
-        writer.put(counted: entries) { writer, entry in
+        writer.put(counted: entries, atMost: Self.entriesMax) { writer, entry in
             writer.put(raw: entry.permit.encoded)
-            writer.put(counted: entry.holders) { $0.put($1) }
-            writer.put(counted: entry.added) { $0.put($1) }
+            writer.put(counted: entry.holders, atMost: Self.holdersMax) { $0.put($1) }
+            writer.put(counted: entry.added, atMost: Self.holdersMax) { $0.put($1) }
         }
     }
 

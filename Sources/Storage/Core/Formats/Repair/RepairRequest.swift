@@ -40,21 +40,21 @@ package struct RepairRequest: Sendable, Equatable {
     package var encoded: [UInt8] {
         var writer = WireWriter(.repairRequest)
         context.write(to: &writer)
-        writer.put(long: token.encoded)
+        writer.put(long: token.encoded, atMost: RepairToken.sizeMax)
         switch action {
         case .probe: writer.put(UInt8(0))
         case .check(let permits, let reads):
             writer.put(raw: [1, reads ? 1 : 0])
-            writer.put(counted: permits) { $0.put(raw: $1.encoded) }
+            writer.put(counted: permits, atMost: RepairPage.entriesMax) { $0.put(raw: $1.encoded) }
         case .fetch(let permit): writer.put(raw: [2] + permit.encoded)
         case .store(let permit, let offset, let bytes, let head):
             writer.put(raw: [3] + permit.encoded)
             writer.put(UInt32(clamping: offset))
-            writer.put(long: bytes)
-            writer.put(long: head)
+            writer.put(long: bytes, atMost: Self.partSizeMax)
+            writer.put(long: head, atMost: HeadPermit.sizeMax)
         case .offer(let head):
             writer.put(UInt8(4))
-            writer.put(long: head)
+            writer.put(long: head, atMost: HeadPermit.sizeMax)
         case .readPage(let number):
             writer.put(UInt8(5))
             writer.put(number)
@@ -65,7 +65,7 @@ package struct RepairRequest: Sendable, Equatable {
             writer.put(seen)
         case .offerBySection(let head):
             writer.put(UInt8(8))
-            writer.put(long: head)
+            writer.put(long: head, atMost: HeadPermit.sizeMax)
         case .readSection(let number):
             writer.put(UInt8(9))
             writer.put(number)

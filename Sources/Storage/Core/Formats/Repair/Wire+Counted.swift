@@ -1,7 +1,9 @@
 extension WireWriter {
     /// Writes a list of at most 65,535 items, preceded by two bytes of count.
-    package mutating func put<Item>(counted items: [Item], _ write: (inout WireWriter, Item) -> Void) {
-        put(items.count, as: UInt16.self)
+    package mutating func put<Item>(
+        counted items: [Item], atMost limit: Int = .max, _ write: (inout WireWriter, Item) -> Void
+    ) {
+        put(items.count, as: UInt16.self, atMost: limit)
         for item in items.prefix(Int(UInt16.max)) { write(&self, item) }
     }
 }

@@ -160,7 +160,10 @@ package protocol ReplicaCatalog: Sendable {
     func setRole(_ role: StoreRole?, of store: KnownNode) async throws(CatalogError)
 
     /// Those of the chunks with these numbers that were placed, and of which a store has no copy or a suspect one. No pieces.
-    func chunks(lackingAt store: NodeID, numbered numbers: Range<Int>) async throws(CatalogError) -> [CatalogChunk]
+    /// - Parameter withUnplaced: also those that were never placed, or whose loss was accepted.
+    func chunks(
+        lackingAt store: NodeID, numbered numbers: Range<Int>, withUnplaced: Bool
+    ) async throws(CatalogError) -> [CatalogChunk]
     /// Inserts, or replaces by id; the time it was last seen never goes back.
     func saw(_ nodes: [KnownNode]) async throws(CatalogError)
     /// The silences of nodes, those that last only.

@@ -2,7 +2,8 @@ import QuloudCore
 import QuloudCrypto
 import QuloudRuntime
 
-/// The owner's requests to single nodes, put together, signed and checked.
+/// The owner's requests to single nodes, put together, signed and checked. Renewals, releases and commits may name any
+/// number of chunks.
 package struct NodeRequests: Sendable {
     let context: OwnerContext
 
@@ -42,13 +43,14 @@ package struct NodeRequests: Sendable {
         }
     }
 
-    /// - Parameter run: the mailbox that the node's receipt came to.
-    package func commit(_ chunk: ChunkHandle, winners: [NodeID], of run: MailboxID, at node: NodeID) async {
-        _ = try? await change(node, .commit, .commit(winners: winners, of: run), [chunk], timeout: .seconds(5))
+    /// - Parameter run: the mailbox that the node's receipts came to.
+    package func commit(_ chunks: [ChunkHandle], winners: [NodeID], of run: MailboxID, at node: NodeID) async throws {
+        let timeout = Duration.seconds(5) + .milliseconds(10) * min(chunks.count, MessageKind.storeCommit.chunksMax)
+        _ = try await change(node, .commit, .commit(winners: winners, of: run), chunks, timeout: timeout)
     }
 
     /// What the node says of each chunk, in their order: the lease that it granted, which may be shorter than what was asked.
-    package func renew(_ chunks: [ChunkHandle], at node: NodeID) async throws -> StandingResponse {
+    package func renew(_ chunks: [ChunkHandle], at node: NodeID) async throws -> [StandingAnswer] {
         try await change(
             node, .renew, .renew(lease: context.settings.lease, guardFor: context.settings.guardFor), chunks)
     }
@@ -72,25 +74,31 @@ package struct NodeRequests: Sendable {
     package func release(_ chunks: [ChunkHandle], at node: NodeID) async throws -> [StandingAnswer] {
         let shares = try await context.vaults.all().shares
         guard chunks.contains(where: { shares.contains($0.epoch) }) else {
-            return try await change(node, .release, .release, chunks).answers
+            return try await change(node, .release, .release, chunks)
         }
         // Others have the keys of what was sealed for a share.
         var answers: [ChunkID: StandingAnswer] = [:]
         for (isShared, some) in Dictionary(grouping: chunks, by: { shares.contains($0.epoch) }) {
-            let told = try await change(node, .release, isShared ? .discard : .release, some).answers
+            let told = try await change(node, .release, isShared ? .discard : .release, some)
             for (chunk, answer) in zip(some, told) { answers[chunk.id] = answer }
         }
         return chunks.map { answers[$0.id] ?? .refused }
     }
 
+    /// Sends as many requests as the chunks take.
     private func change(
         _ node: NodeID, _ kind: QuestionKind, _ terms: OwnershipRequest.Terms, _ chunks: [ChunkHandle],
         timeout: Duration = .seconds(30)
-    ) async throws -> StandingResponse {
-        let right = try await context.vaults.claims(to: chunks)
-        return try await ask(node, kind, terms, chunks.map(\.id), right.keys, timeout: timeout) { answer, request in
-            try? StandingResponse.verified(Array(answer), from: node, request: request, count: chunks.count)
+    ) async throws -> [StandingAnswer] {
+        var answers: [StandingAnswer] = []
+        for page in chunks.pages(of: terms.kind.chunksMax) {
+            let right = try await context.vaults.claims(to: page)
+            let response = try await ask(node, kind, terms, page.map(\.id), right.keys, timeout: timeout) {
+                try? StandingResponse.verified(Array($0), from: node, request: $1, count: page.count)
+            }
+            answers += response.answers
         }
+        return answers
     }
 
     /// - Parameters:

@@ -22,6 +22,12 @@ package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
 }
 
 extension Failure {
+    static func unanswered(by store: OwnStore, _ error: FabricError) -> Failure {
+        Failure(
+            .failed, "cannot find out which chunks store \(store.name) has: \(error.description)",
+            hint: "check that \(store.site.place) can be read, then try again; nothing was deleted")
+    }
+
     static func noStore(_ stores: OwnStores) -> Failure {
         let ejected = stores.all.first(where: \.isEjected).map {
             "to use \($0.store.name) again, run `sudo quloud stores add \(Wording.argument($0.store.name)) \(Wording.argument($0.store.site.place))`"

@@ -42,13 +42,9 @@ package struct Prune: Sendable {
         guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
         if let name = try await unknownRecord() { throw PruneError.unknownRecord(name) }
         try await HistoryGuard(context).check()
+        if !isDry, let head = try await context.catalog.head() { try await spread(head) }
         var wanted = WantedChunks(context)
-        if let head = try await context.catalog.head() {
-            if !isDry { try await spread(head) }
-            try await wanted.add(head)
-        }
-        try await wanted.addCustody()
-        for snapshot in try await context.catalog.allSnapshots() { try await wanted.add(snapshot) }
+        try await wanted.addHistory()
         try await addUnfinished(to: &wanted, isDry: isDry, dropsStopped: dropsUnfinished)
         var result = PruneResult()
         var position = 0

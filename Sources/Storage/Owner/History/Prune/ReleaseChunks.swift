@@ -68,14 +68,17 @@ package struct ReleaseChunks: Sendable {
         // Whatever it says, it is not asked again at once.
         let (soonest, latest) = (now.advanced(by: context.settings.retryAfter), now.advanced(by: Limits.leaseMax))
         var later: [ChunkID: Timestamp] = [:]
-        for (chunk, answer) in zip(asked, answers) {
+        for (chunk, answer) in answers {
             if case .guarded(let end) = answer { later[chunk] = min(max(end, soonest), latest) }
         }
+        let guarded = later.count
+        // These are needed again. The repair that finds them takes them off the list.
+        for chunk in asked where answers[chunk] == nil { later[chunk] = soonest }
         let gone = asked.filter { later[$0] == nil }
         if !later.isEmpty { try await context.catalog.postponeReleases(later, at: node) }
         try await context.catalog.noteReleased(gone, at: node)
         try await keep(gone, at: node)
-        return Releases(released: gone.count, guarded: later.count)
+        return Releases(released: gone.count, guarded: guarded)
     }
 
     /// Has a node let go of what no book tells of: in which epoch it was sealed, the node finds out. Books that are not whole
@@ -92,15 +95,21 @@ package struct ReleaseChunks: Sendable {
         var left = strays.filter { !recorded[$0, default: []].contains { $0.node == node } }
         for epoch in try await context.vaults.all().epochs.map(\.id) + [context.keys.own.epoch] where !left.isEmpty {
             guard let answers = try await ask(node, for: left.map { ChunkHandle($0, in: epoch) }) else { return }
-            left = zip(left, answers).compactMap { $1 == .refused ? $0 : nil }
+            left = left.filter { answers[$0] == .refused }
         }
         try await keep(strays, at: node)
     }
 
-    /// `nil` when the node does not answer.
-    private func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> [StandingAnswer]? {
+    /// Every release goes through here, and leaves out the copies that are needed at that moment, whatever was decided
+    /// earlier. The caller holds the release lock.
+    /// - Returns: what the node says of the others; `nil` when it does not answer.
+    func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> [ChunkID: StandingAnswer]? {
+        let known = try await context.catalog.chunks(chunks.map(\.id))
+        let inStore = !context.stores.isPeer(node)
+        let surplus = chunks.filter { known[$0.id].map { SurplusRule.isNeeded($0, inStore: inStore) } != true }
         do {
-            return try await NodeRequests(context).release(chunks, at: node)
+            let answers = try await NodeRequests(context).release(surplus, at: node)
+            return Dictionary(zip(surplus.map(\.id), answers), uniquingKeysWith: { $1 })
         } catch let error as FabricError where !error.isOfBroker {
             try Task.checkCancellation()
             return nil

@@ -8,6 +8,8 @@ package struct WantedChunks: Sendable {
     private var marks = ChunkMarks()
     /// Chunks of manifests whose records were gone through.
     private var read = ChunkMarks()
+    /// The history leads to a chunk that the catalog does not know. Its pieces are then unknown too.
+    private(set) var hasUnknown = false
 
     package init(_ context: OwnerContext) {
         self.context = context
@@ -16,6 +18,13 @@ package struct WantedChunks: Sendable {
 
     /// - Parameter number: the chunk's in the catalog.
     package func contains(_ number: Int) -> Bool { marks.contains(number) }
+
+    /// The snapshots, the newest head and the custody log.
+    mutating func addHistory() async throws {
+        if let head = try await context.catalog.head() { try await add(head) }
+        try await addCustody()
+        for snapshot in try await context.catalog.allSnapshots() { try await add(snapshot) }
+    }
 
     /// - Throws: `ChunkUnavailable` when a manifest cannot be read: then it is not known what is wanted.
     package mutating func add(_ snapshot: Snapshot) async throws {
@@ -43,7 +52,9 @@ package struct WantedChunks: Sendable {
     }
 
     private mutating func mark(_ chunks: [ChunkID]) async throws(CatalogError) {
-        for number in try await context.catalog.numbers(of: chunks).values { marks.insert(number) }
+        let numbers = try await context.catalog.numbers(of: chunks)
+        for number in numbers.values { marks.insert(number) }
+        if numbers.count < Set(chunks).count { hasUnknown = true }
     }
 
     /// Where the entries of the custody log lie, and what those name that count, or will.
@@ -60,16 +71,22 @@ package struct WantedChunks: Sendable {
         }
     }
 
-    /// The list of snapshots that the head leads to.
+    /// The snapshot list that the head leads to, and the snapshots in it, which a recovery would find.
     package mutating func add(_ head: HeadRecord) async throws {
-        let list = try context.keys.content(of: head).list
-        _ = try await isNew(list)
+        let (content, fetcher) = (try context.keys.content(of: head), ChunkFetcher(context))
+        _ = try await isNew(fetcher.listChunks(in: content))
+        let listed: [Snapshot]
+        // After `recover --without-list`, the newest list is lost for good.
+        do { listed = try await fetcher.snapshotList(in: content).snapshots } catch is ChunkUnavailable { return }
+        let known = Set(try await context.catalog.allSnapshots().map(\.id))
+        for snapshot in listed where !known.contains(snapshot.id) { try await add(snapshot) }
     }
 
     /// Marks chunks of a manifest. False when all of them were gone through before.
     private mutating func isNew(_ refs: [ChunkRef]) async throws(CatalogError) -> Bool {
         let numbers = try await context.catalog.numbers(of: refs.map(\.id))
         var isNew = numbers.count < Set(refs.map(\.id)).count
+        if isNew { hasUnknown = true }
         for number in numbers.values {
             marks.insert(number)
             if read.insert(number) { isNew = true }

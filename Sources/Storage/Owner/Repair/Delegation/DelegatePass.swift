@@ -69,8 +69,7 @@ package actor DelegatePass {
     private func audit(_ permits: [RepairPermit], at node: NodeID, reads: Bool) async throws -> States {
         var states = States()
         let step = reads ? Self.readBatch : RepairPage.entriesMax
-        for start in stride(from: 0, to: permits.count, by: step) {
-            let batch = Array(permits[start...].prefix(step))
+        for batch in permits.pages(of: step) {
             guard case .copies(let found)? = try await ask(node, .check(batch, reads: reads)),
                 found.count == batch.count
             else { break }

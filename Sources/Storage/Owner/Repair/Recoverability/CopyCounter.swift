@@ -38,7 +38,9 @@ package struct CopyCounter: Sendable {
         let kept = try await KeptHeads(context, since: first)
         var chunks = try await context.historyChunks()
         // While the newest head is on its way, a recovery may begin with the list of an earlier one.
-        for head in kept.heads { chunks += try context.keys.content(of: head).list }
+        for head in kept.heads {
+            chunks += try await ChunkFetcher(context).knownListChunks(in: context.keys.content(of: head))
+        }
         var census = try await census(of: chunks)
         let keepers = kept.holders.union(kept.stores)
         census[CopyCount(headKeepers: keepers, wanted: context.settings.historyCopies, holders), default: 0] += 0
@@ -72,7 +74,7 @@ extension OwnerContext {
     /// The chunks of the newest snapshot list and of the custody log.
     func historyChunks() async throws -> [ChunkRef] {
         guard let head = try await catalog.head() else { return [] }
-        let list = try keys.content(of: head).list
+        let list = try await ChunkFetcher(self).knownListChunks(in: keys.content(of: head))
         do {
             return try await list + custodyLogReference().chunks
         } catch is ChunkUnavailable {

@@ -32,13 +32,6 @@ package struct ChunkFetcher: Sendable {
         return try opened.get()
     }
 
-    /// The list of snapshots that lies in these chunks.
-    func snapshotList(in refs: [ChunkRef]) async throws -> SnapshotList {
-        var bytes: [UInt8] = []
-        for ref in refs { bytes += try await open(ref).bytes }
-        return try SnapshotList(encoded: bytes)
-    }
-
     /// The sealed chunk: from the catalog where it is kept locally, else from any holder.
     package func sealed(_ chunk: ChunkHandle) async throws -> IdentifiedChunk {
         if let local = try await local(chunk.id) { return local }

@@ -11,6 +11,9 @@ package struct Locator: Sendable {
 
     private let context: OwnerContext
 
+    /// Chunks in one request. Callers that decide between requests page by it; others need not.
+    static let pageSize = MessageKind.locateRequest.chunksMax
+
     package init(_ context: OwnerContext) { self.context = context }
 
     /// What came of a question.
@@ -35,41 +38,60 @@ package struct Locator: Sendable {
         context.settings.placement.discovery * 2 + .milliseconds(chunks * 4)
     }
 
-    /// Genuine receipts for each chunk that some holder has; at most `ReceiptEnvelope.receiptsMax` chunks a call.
+    /// Genuine receipts for each chunk that some holder has.
     /// - Parameter answers: how many are waited for at most. Anybody may send them: whoever counts them asks again without, if what
     ///   came is not enough.
     func find(_ chunks: [ChunkHandle], answers: Int? = nil, within patience: Duration) async throws -> Found {
-        var found = try await askAll(chunks, answers: answers, within: patience)
+        var found = Found()
+        for page in chunks.pages(of: Self.pageSize) {
+            let more = try await askAll(page, answers: answers, within: patience)
+            found.add(more)
+            found.isCut = found.isCut || more.isCut
+            found.slowest = max(found.slowest, more.slowest)
+        }
         guard let awaited = context.settings.awaited, !found.isCut else { return found }
         // Answers to a broadcast bear no name, so whoever gave no receipt may only be slow.
         let unheard = awaited.nodes.subtracting(found.receipts.values.joined().map(\.receipt.node))
-        let late = try await unheard.sorted().concurrently { try await ask($0, for: chunks) }
+        let late = try await unheard.sorted().concurrently { try await askAwaited($0, for: chunks) }
         for more in late { found.add(more) }
         return found
     }
 
-    func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
+    /// The receipts of one node. A chunk without one is not there.
+    /// - Throws: `FabricError` also if the node does not answer, which says nothing about its chunks.
+    func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> [ChunkID: SignedReceipt] {
+        var receipts: [ChunkID: SignedReceipt] = [:]
+        for page in chunks.pages(of: Self.pageSize) {
+            for signed in try await ask(node, forPage: page) { receipts[signed.receipt.chunk] = signed }
+        }
+        return receipts
+    }
+
+    /// `AwaitedHolders` remembers a holder that stays silent, and the recovery names it.
+    private func askAwaited(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
+        do {
+            return Found(receipts: try await ask(node, for: chunks).mapValues { [$0] })
+        } catch let error as FabricError where error.isSilence {
+            try Task.checkCancellation()
+            return Found()
+        }
+    }
+
+    private func ask(_ node: NodeID, forPage chunks: [ChunkHandle]) async throws -> [SignedReceipt] {
         let keys = try context.keys.mailbox(number: context.entropy.uint64())
         let mailbox = MailboxID(keys.publicKey)
         let (right, ids) = (try await context.vaults.right(to: chunks), chunks.map(\.id))
         let expected = try await addressees(ids, right, claims(to: chunks), mailbox)
-        do {
-            let receipts = try await context.askWhileConnected(node) { (timeout) throws(FabricError) in
-                try await context.peers(readingFrom: node).ask(node, .locate, timeout: timeout) {
-                    try request($0, for: ids, right, mailbox)
-                } accept: { answer, _ in
-                    (try? ReceiptEnvelope.open(Array(answer), with: keys))?.0
-                }
+        let receipts = try await context.askWhileConnected(node) { (timeout) throws(FabricError) in
+            try await context.peers(readingFrom: node).ask(node, .locate, timeout: timeout) {
+                try request($0, for: ids, right, mailbox)
+            } accept: { answer, _ in
+                (try? ReceiptEnvelope.open(Array(answer), with: keys))?.0
             }
-            let own = receipts.filter {
-                $0.receipt.node == node && context.believes(node, labelled: $0.receipt.label)
-                    && expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true
-            }
-            return Found(receipts: Dictionary(own.map { ($0.receipt.chunk, [$0]) }, uniquingKeysWith: { $1 }))
-        } catch {
-            try Task.checkCancellation()
-            guard error.isSilence else { throw error }
-            return Found()
+        }
+        return receipts.filter {
+            $0.receipt.node == node && context.believes(node, labelled: $0.receipt.label)
+                && expected[$0.receipt.chunk]?.fits($0.receipt.addressee) == true
         }
     }
 

@@ -159,13 +159,19 @@ extension Placer {
 
     /// Tells nodes that stored more than was wanted that they may drop it.
     func dropSurplus() async {
-        let winners = (try? await context.catalog.replicas(of: surplus.values.flatMap { $0 })) ?? [:]
-        for (node, chunks) in surplus {
-            for chunk in (try? await context.handles(of: Array(chunks.prefix(256)))) ?? [] {
-                let holders = winners[chunk.id, default: []].filter { $0.state.counts }.map(\.node)
-                guard !holders.isEmpty, !holders.contains(node) else { continue }
-                await NodeRequests(context).commit(chunk, winners: holders, of: mailbox.id, at: node)
-            }
+        // The copies of a node that does not answer are found by a full audit, or end with their leases.
+        for (node, chunks) in surplus { try? await drop(chunks, at: node) }
+    }
+
+    private func drop(_ chunks: [ChunkID], at node: NodeID) async throws {
+        let replicas = try await context.catalog.replicas(of: chunks)
+        let handles = try await context.handles(of: Set(chunks).sorted())
+        let byWinners = Dictionary(grouping: handles) {
+            replicas[$0.id, default: []].filter(\.state.counts).map(\.node)
+        }
+        for (winners, own) in byWinners.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) })
+        where !winners.isEmpty && !winners.contains(node) {
+            try await NodeRequests(context).commit(own, winners: winners, of: mailbox.id, at: node)
         }
     }
 }

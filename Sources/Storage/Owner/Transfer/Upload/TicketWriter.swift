@@ -56,9 +56,10 @@ struct TicketWriter: Sendable {
         let calls = calls.sorted { $0.order.chunk.id < $1.order.chunk.id }
         let requests = try calls.map { try request($0).signed(with: $0.claim, entropy: context.entropy) }
         let ids = calls.map(\.order.chunk.id)
-        guard calls.count > 1 else { return Ticket(address: calls[0].address, chunk: ids[0], request: requests[0]) }
-        let name = ChunkID(SHA256.hash(ids.flatMap(\.value.bytes)))
-        return Ticket(address: calls[0].address, chunk: name, request: Instalment(requests).encoded)
+        let name = calls.count > 1 ? ChunkID(SHA256.hash(ids.flatMap(\.value.bytes))) : ids[0]
+        let message = calls.count > 1 ? Instalment(requests).encoded : requests[0]
+        guard !message.isEmpty, !requests.contains(where: \.isEmpty) else { throw FabricError.oversizedRequest }
+        return Ticket(address: calls[0].address, chunk: name, request: message)
     }
 
     private func request(_ call: Call) -> StoreRequest {
