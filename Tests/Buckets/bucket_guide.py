@@ -1,21 +1,35 @@
-"""The commands of docs/network/object-storage.md, and what they need: a bucket and the second service."""
+"""The manual's commands for a holder with a bucket, and what they need: a bucket and the second service."""
 
 import re
 import shutil
 
+import manual
 import readme
 from machine import Machine
-from network import PACKAGING, ROOT
+from network import PACKAGING
 from s3_servers import CREDENTIALS, KEY_ID, REGION, SECRET, Garage
 from story import eventually, expect
 
-TEXT = (ROOT / "docs/network/object-storage.md").read_text().replace("\\\n", "")
-ADDING = "Add a bucket as a further holder"
-
 
 def commands(heading):
-    section = TEXT.split(f"# {heading}\n")[1].split("\n#")[0]
-    return re.findall(r"^ *(sudo .*)$", section, re.MULTILINE)
+    return manual.commands("docs/larger-networks.md", heading)
+
+
+def for_bucket_node(line):
+    return line.replace("sudo quloud ", "sudo quloud-bucket ")
+
+
+def bucket_node_setup():
+    """The manual has own stores in place of a new bucket node, but one that exists must keep working."""
+    settings = "holder.store s3://backups/quloud", "holder.capacity 500 GiB", "node.label cloud", "links.listen 0.0.0.0:4233"
+    return [
+        "sudo quloud-bucket join hub.example 7-river-ladder --no-owner",
+        *map(for_bucket_node, commands("A holder with a bucket")),
+        *(f"sudo quloud-bucket config set {setting}" for setting in settings),
+        "sudo systemctl start quloud-bucket",
+        "sudo quloud-bucket doctor",
+        *manual.commands("CHANGELOG.md", "Bucket nodes"),
+    ]
 
 
 def households(internet):
@@ -50,11 +64,10 @@ class BucketService(Machine):
 
     def set_up(self, hub, server, address="hub.example"):
         inviting, code = readme.invite(hub, "bucket")
-        for line in commands(ADDING):
-            if not line.startswith("sudo quloud "):
-                typed = line.replace("https://s3.example", server.endpoint).replace("hub.example", address)
-                # The doctor has notes about these machines.
-                self.sudo(re.sub(readme.CODE, code, typed), None if "doctor" in line else 0)
+        for line in bucket_node_setup():
+            typed = line.replace("https://s3.example", server.endpoint).replace("hub.example", address)
+            # The doctor has notes about these machines.
+            self.sudo(re.sub(readme.CODE, code, typed), None if "doctor" in line else 0)
         inviting.ends()
         is_well(self)
 

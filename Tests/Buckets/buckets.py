@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The bucket suite: docs/network/object-storage.md, typed into households with the packaged services and a real Garage.
+"""The bucket suite: a holder with a bucket, typed into households with the packaged services and a real Garage.
 
 Usage: QULOUD=PATH-OF-QULOUD QULOUD_TEST_S3=FOLDER buckets.py [-v] [STORY...]
 

@@ -1,13 +1,14 @@
 """A user with one friend adds a bucket, and later has nothing else to recover from."""
 
+import manual
 import readme
 import tls_front
 from bucket_guide import (
-    ADDING,
     BucketService,
     audit,
     commands,
     expect_no_credentials,
+    for_bucket_node,
     holder,
     households,
     is_well,
@@ -28,8 +29,8 @@ def story(internet):
     bucket.set_up(hub, server)
 
     def the_bucket_gets_a_second_copy():
-        for line in commands(ADDING)[-2:]:
-            garden.sudo(line)
+        garden.sudo("quloud config set owner.quorum 2")
+        garden.sudo("quloud heal")
         eventually("both hold everything", lambda: holder(bucket)["chunks"] == holder(hub)["chunks"] > 0)
         bucket.sudo("quloud-bucket doctor", None).says("s3://backups/quloud at .* contains the expected store")
         bucket.sudo("quloud-bucket status").says("bucket +s3://backups/quloud")
@@ -59,7 +60,7 @@ def story(internet):
 
     def reads_are_counted_across_restarts_and_capped():
         proved = audit(garden)
-        bucket.sudo(commands("Limit downloads")[0].replace("1500 GiB", "1 MiB"))
+        bucket.sudo(for_bucket_node(commands("Limit downloads")[0]).replace("1500 GiB", "1 MiB"))
         is_well(bucket)
         reads = holder(bucket)["bucket"]
         expect(min(reads["auditedBytes"], reads["scrubbedBytes"]) > 2_000_000, f"both are counted: {reads}")
@@ -75,7 +76,7 @@ def story(internet):
             service.kill()
         expect_no_credentials(garden)
         garden.namespaces.shell("rm -r /var/lib/quloud*/* /etc/quloud/*")
-        for line in commands("After losing the machine"):
+        for line in manual.commands("CHANGELOG.md", "After losing the machine"):
             bucket.sudo(line)
         is_well(bucket)
         inviting, code = readme.invite(hub, "garden --replace")

@@ -4,7 +4,6 @@ import signal
 
 import readme
 from bucket_guide import (
-    ADDING,
     BucketService,
     audit,
     commands,
@@ -27,8 +26,8 @@ def story(internet):
     garden.sudo(BACKUP)
     server = provide_bucket(hub)
     hub.stop()
-    for line in commands(ADDING)[1:5]:
-        hub.sudo(line.replace("quloud-bucket", "quloud").replace("https://s3.example", server.endpoint))
+    for line in commands("A holder with a bucket"):
+        hub.sudo(line.replace("https://s3.example", server.endpoint))
     hub.start()
 
     def is_no_loss(reason):

@@ -4,6 +4,7 @@ import html
 import re
 from functools import partial
 
+import manual
 import readme
 from machine import Machine
 from readme import CODE, first
@@ -12,8 +13,9 @@ from story import eventually, expect
 LETTERS = "/home/ada/Letters"
 
 
-def from_readme(machine):
-    return readme.commands("When a machine is lost")
+def from_manual(machine):
+    return [line for heading in ("From friends", "3. Restore your files")
+            for line in manual.commands("docs/recovery.md", heading)]
 
 
 def from_sheet(machine):
@@ -98,4 +100,4 @@ def story(internet, is_host, instructions):
 
 STORIES = {f"lost-{kind}-{source}": partial(story, is_host=kind == "host", instructions=instructions)
            for kind in ("host", "member")
-           for source, instructions in (("readme", from_readme), ("sheet", from_sheet), ("screen", from_screen))}
+           for source, instructions in (("manual", from_manual), ("sheet", from_sheet), ("screen", from_screen))}

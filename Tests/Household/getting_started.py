@@ -1,8 +1,10 @@
-"""Runs every code block of docs/getting-started.md, in order, on the machine that its first line names."""
+"""Runs every code block of docs/getting-started.md on one machine, and then adds a friend as docs/friends.md says."""
 
 import re
 
+import manual
 import readme
+from disks import Disk
 from machine import Machine
 from network import ROOT
 from story import eventually, expect
@@ -28,10 +30,13 @@ class Reader:
     def __init__(self, internet):
         self.machines = {name: Machine(internet.home(), name) for name in ("hub", "garden")}
         self.machines["hub"].home.forward(4222, self.machines["hub"].address)
-        readme.fill_home(self.machines["garden"])
+        for machine in self.machines.values():
+            readme.fill_home(machine)
+        Disk(internet, "usb").plug(self.machines["hub"])
         self.inviting = self.code = None
 
     def follow(self, block):
+        """On the machine that the block's first line names."""
         place, *lines = block.splitlines()
         for line in lines:
             self.type(self.machines[place.removeprefix("# on ")], line)
@@ -50,23 +55,32 @@ class Reader:
             joining.answer(QUESTION, "").ends().says("the recovery phrase was not checked")
             self.inviting.ends().says(r"quloud join hub\.example")
         elif "quloud status" in line:
-            eventually("the status is green", lambda: machine.sudo(line, None).status == 0)
+            eventually("the status is green", lambda: machine.json("quloud snapshots") and machine.sudo(line, None).status == 0)
         else:
             machine.sudo(line)
 
 
 def story(internet):
     reader = Reader(internet)
-    blocks = re.findall(r"^```\w*\n(.*?)^```", TEXT, re.MULTILINE | re.DOTALL)
-    expect(len(blocks) > 5, "the guide has code blocks")
-    for block in blocks:
-        reader.follow(block)
+    hub, garden = reader.machines.values()
+    for line in manual.lines_in_blocks(TEXT):
+        reader.type(hub, line)
 
     def the_scheduled_set_is_backed_up_without_a_command():
-        eventually("it restores", lambda: readme.restores(reader.machines["garden"]))
+        expect(readme.restores(hub), "it restores")
 
-    def the_test_notification_has_arrived():
-        expect("garden" in reader.machines["garden"].path(readme.ALERTS).read_text(), "the message names the machine")
+    def the_test_notification_arrives():
+        hub.sudo(readme.alerts_channel())
+        hub.sudo(readme.first(manual.commands("docs/monitoring.md", "Get notified"), "notify test"))
+        expect("hub" in hub.path(readme.ALERTS).read_text(), "the message names the machine")
+
+    def a_friend_joins_and_each_stores_the_backups_of_the_other():
+        for block in manual.blocks(manual.section("docs/friends.md", "Add a friend")):
+            reader.follow(block)
+        expect(readme.restores(garden, "latest", [readme.DOCUMENTS]), "the friend's backup restores")
+        eventually("the first machine could lose its disk",
+                   lambda: hub.sudo("quloud status --if-lost usb", None).status == 0 and readme.is_green(hub))
 
     yield the_scheduled_set_is_backed_up_without_a_command
-    yield the_test_notification_has_arrived
+    yield the_test_notification_arrives
+    yield a_friend_joins_and_each_stores_the_backups_of_the_other

@@ -73,7 +73,7 @@ STORIES = {
 # One story for each feature.
 SHORT_FORM = [
     "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
-    "service", "lan", "programs", "lost-host-readme", "lost-member-readme", "getting-started", "ipv6", "mount",
+    "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "one-port", "broker-crash",
 ]

@@ -6,6 +6,7 @@ import shutil
 import time
 from functools import partial
 
+import manual
 import readme
 from disks import Disk
 from machine import Machine
@@ -60,7 +61,7 @@ def follow_readme(internet, disk):
             nas.words = readme.words_in(nas.sudo(line).text)
         elif "systemctl start" in line:
             readme.start(nas)
-        elif "recover" not in line and "restore" not in line:
+        else:
             nas.sudo(line)
     eventually("the set is backed up", lambda: "documents" in nas.sudo("quloud snapshots", None).output and readme.is_green(nas))
     return nas
@@ -93,7 +94,7 @@ def burn(internet, nas, disk, name="replacement"):
     disk.unplug()
     new = new_machine(internet, name)
     disk.plug(new, mode="ro")
-    for line in readme.commands(readme.ONE_MACHINE)[-2:]:
+    for line in readme.disk_recovery():
         if "recover" in line:
             new.sudo(f"{line} --words-file -", given=" ".join(nas.words)).says("stores: .*usb")
         else:
@@ -304,7 +305,31 @@ def full_disk(internet):
         nas.sudo("quloud prune")
         nas.sudo("quloud backup /srv/second")
 
+    def a_larger_disk_takes_over_with_every_snapshot():
+        nas.path("/srv/second").rename(nas.path("/srv/second-moved"))
+        big = Disk(internet, "big")
+        big.plug(nas, "/mnt/big")
+        for line in manual.commands("docs/disks-and-buckets.md", "Replace a disk"):
+            nas.sudo(line)
+            if line.endswith("quloud stores"):
+                catches_up(nas, "big")
+        disk.unplug()
+        nas.sudo("quloud restore latest /srv/second --to /srv/again")
+        expect(nas.path("/srv/again/srv/second").read_bytes() == nas.path("/srv/second-moved").read_bytes(),
+               "a file that only the old disk had comes back")
+
+    def a_recovery_can_be_rehearsed_beside_the_node():
+        nas.sudo("quloud backup documents")
+        *steps, _ = manual.commands("docs/recovery.md", "Rehearse a recovery")[1:]
+        nas.path("/srv/drill").mkdir()
+        for line in steps:
+            line = line.replace("sudo ", "").replace("/mnt/usb", "/mnt/big").replace("recover ", "recover --words-file - ")
+            nas.sudo(f"env --chdir=/srv/drill {line}", given=" ".join(nas.words))
+        expect(readme.has_files_of(nas, nas, "/srv/drill/restored"), "the files come back")
+
     yield a_full_disk_says_so_and_a_prune_frees_it
+    yield a_larger_disk_takes_over_with_every_snapshot
+    yield a_recovery_can_be_rehearsed_beside_the_node
 
 
 def friends(internet):
@@ -391,5 +416,49 @@ def friends(internet):
     yield a_recovered_member_restores_from_that_disk
 
 
+def disk_and_friends(is_disk_first, internet):
+    """The disk was away during the last backup, which only the friend has."""
+    hub, disk = readme.found(internet), Disk(internet, "usb")
+    garden = readme.join(hub, "garden")
+    words = readme.words_in(garden.printed)
+    readme.fill_home(garden)
+    garden.stop()
+    garden.namespaces.shell("mount --make-shared /mnt")
+    garden.start()
+    disk.plug(garden)
+    garden.sudo("quloud stores add usb /mnt/usb")
+    readme.back_up_daily(garden)
+    garden.sudo("quloud stores eject usb")
+    disk.unplug()
+    change(garden)
+    garden.sudo("quloud backup documents")
+    garden.destroy()
+    new = new_machine(internet, "garden")
+    disk.plug(new)
+
+    def follow(heading):
+        return manual.commands("docs/recovery.md", heading)
+
+    def the_newest_snapshot_comes_back_and_both_places_are_used_again():
+        if is_disk_first:
+            new.sudo(f"{follow('From a disk or bucket')[0]} --words-file -", given=" ".join(words))
+        invite, join = follow("From friends")[:2]
+        inviting = hub.begin(invite)
+        join = re.sub(readme.CODE, inviting.shows(rf"({readme.CODE})\s")[1], join)
+        new.sudo(f"{join} --words-file -", given=" ".join(words))
+        inviting.ends()
+        for line in follow("From a disk and friends together") + follow("3. Restore your files"):
+            new.sudo(line)
+        expect(readme.has_files_of(garden, new, ""), "the files are as in the last backup")
+        change(new)
+        eventually("it backs up", lambda: new.sudo("quloud backup documents", None).status == 0)
+        for lost in "usb", "hub":
+            eventually(f"it could lose {lost}",
+                       lambda lost=lost: new.sudo(f"quloud status --if-lost {lost}", None).status == 0)
+
+    yield the_newest_snapshot_comes_back_and_both_places_are_used_again
+
+
 STORIES = {"own-disks": story, "disk-friends": friends, "disk-full": full_disk,
+           "disk-then-friends": partial(disk_and_friends, True), "friends-then-disk": partial(disk_and_friends, False),
            **{f"disk-{kind}": partial(file_system, kind) for kind in ("btrfs", "exfat", "ntfs")}}

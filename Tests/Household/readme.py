@@ -4,6 +4,7 @@ import re
 import shutil
 import subprocess
 
+import manual
 from fleet import Failed, make_files, same
 from machine import Machine
 from network import ROOT
@@ -13,30 +14,34 @@ TEXT = (ROOT / "README.md").read_text()
 CODE = r"\d+-[a-z]+-[a-z]+"
 DOCUMENTS, PICTURES = "/home/ada/Documents", "/home/ada/Pictures"
 ONE_MACHINE = "Back up to a disk"
+TWO_MACHINES = "Back up to a friend"
 ALERTS = "/var/lib/quloud/alerts"
 
 
-def section(heading):
-    found = re.search(rf"^#+ {heading}\n(.*?)(?=^#+ )", TEXT, re.MULTILINE | re.DOTALL)
-    expect(found, f"README.md has a section {heading!r}")
-    return found[1]
-
-
-def lines_in_blocks(text):
-    """In order and without comments."""
-    blocks = re.findall(r"^```\w*\n(.*?)^```", text, re.MULTILINE | re.DOTALL)
-    return [line.split(" #")[0].strip() for block in blocks for line in block.splitlines()]
-
-
 def commands(heading):
-    return lines_in_blocks(section(heading))
+    return manual.commands("README.md", heading)
+
+
+def disk_recovery():
+    return commands("Recover a lost machine")
+
+
+def alerts_channel():
+    """The notification channel that writes to ALERTS."""
+    return first(manual.commands("docs/monitoring.md", "Get notified"), ALERTS)
 
 
 def remaining_commands():
-    """All that neither install or build, nor are typed by the functions below or by the disaster stories."""
+    """Those of README that neither install or build nor are typed by other stories, and the manual's everyday ones."""
     covered = r"scripts/|sudo (apt-get|systemctl start|quloud (init|invite|join|sets add)) "
-    recovery = commands("When a machine is lost") + commands(ONE_MACHINE)
-    return [line for line in lines_in_blocks(TEXT) if not re.match(covered, line) and line not in recovery]
+    elsewhere = commands(ONE_MACHINE) + disk_recovery()
+    return [
+        *(line for line in manual.lines_in_blocks(TEXT) if not re.match(covered, line) and line not in elsewhere),
+        first(manual.commands("docs/friends.md", "Limit the space that friends use"), "holder.capacity"),
+        alerts_channel(),
+        *manual.commands("docs/getting-started.md", "Check the first backup"),
+        *manual.commands("docs/install.md", "Open the web UI"),
+    ]
 
 
 def first(lines, part):
@@ -47,7 +52,7 @@ def first(lines, part):
 
 
 def setup(part):
-    return first(commands("Set it up with commands"), part)
+    return first(commands(TWO_MACHINES), part)
 
 
 def words_in(shown):
@@ -96,8 +101,8 @@ def fill_home(machine):
 
 
 def back_up_daily(machine):
-    """Adds README's backup set, and waits for its first backup."""
-    machine.sudo(first(commands("Every day"), "quloud sets add"))
+    """Adds the backup set of Getting started, and waits for its first backup."""
+    machine.sudo(first(manual.commands("docs/getting-started.md", "With commands"), "quloud sets add"))
     eventually(f"{machine.name} has backed up its set",
                lambda: "documents" in machine.sudo("quloud snapshots", None).output and is_green(machine))
 

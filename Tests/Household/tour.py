@@ -49,7 +49,7 @@ class Tour:
         self.configuration = self.garden.path("/etc/quloud/node.toml")
         self.words = readme.words_in(self.garden.printed)
         self.first = self.json("quloud snapshots")[0]["id"]
-        # README's set keeps one snapshot a day.
+        # The set has a retention policy.
         self.sudo(f"quloud snapshots pin {self.first}")
 
     def _snapshots(self, options=""):

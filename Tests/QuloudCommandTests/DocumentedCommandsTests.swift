@@ -13,7 +13,7 @@ import Testing
 
     /// The pages for users, with their text.
     private static func pages() throws -> [(name: String, text: String)] {
-        let names = try ["docs", "docs/guide", "docs/network", "docs/extensions"].flatMap { folder in
+        let names = try ["docs", "docs/extensions"].flatMap { folder in
             try FileManager.default.contentsOfDirectory(atPath: "\(root)/\(folder)").map { "\(folder)/\($0)" }
         }
         return try (["README.md"] + names.filter { $0.hasSuffix(".md") }).map {

@@ -82,7 +82,7 @@ private final class Node: OperationRunner {
     }
 
     @Test func everyRouteIsDocumented() throws {
-        let text = try ["api", "api-web-ui"].map {
+        let text = try ["api"].map {
             try String(contentsOfFile: Checkout.path("docs/reference/\($0).md"), encoding: .utf8)
         }
         for route in API.routes {

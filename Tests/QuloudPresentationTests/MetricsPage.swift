@@ -14,7 +14,7 @@ enum MetricsPage {
 
             `quloud metrics` prints these metrics in the Prometheus text format. Timestamps are seconds since
             1970-01-01 UTC. Compute ages as `time() - …`, which stays correct even if the metrics come from a file
-            that is no longer updated. See [Monitoring](../guide/monitoring.md) for recommended alerts and
+            that is no longer updated. See [Monitoring](../monitoring.md) for recommended alerts and
             [grafana-dashboard.json](../grafana-dashboard.json) for a dashboard.
 
             | metric | type | labels | meaning |

@@ -59,7 +59,7 @@ struct ConfiguredBucket: Sendable {
             _ = try await BucketBlobStore(client, id: id).packs(after: nil, limit: 1)
             return Finding(.good, "store", "\(place) contains the expected store (\(id.short))")
         } catch {
-            return Finding(.attention, "store", Self.explain(error), hint: "see docs/network/object-storage.md")
+            return Finding(.attention, "store", Self.explain(error), hint: "see docs/larger-networks.md")
         }
     }
 

@@ -8,7 +8,7 @@ import QuloudSystem
 struct StorePlace: Sendable {
     private let file: StateFile<String>
     static let howToMove =
-        "copy the whole store first, as docs/network/object-storage.md describes under \"Move a store\""
+        "copy the whole store first, as docs/larger-networks.md describes under \"Move a store\""
 
     init(_ directory: DataDirectory) {
         file = StateFile("store.bucket", in: directory.state, remedy: "the node compares the store with its index") {

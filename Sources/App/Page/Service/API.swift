@@ -1,4 +1,4 @@
-/// `/api/v1`: what the web UI shows and does. docs/reference/api.md and api-web-ui.md describe it.
+/// `/api/v1`: what the web UI shows and does. docs/reference/api.md describes it.
 enum API {
     static let routes =
         [

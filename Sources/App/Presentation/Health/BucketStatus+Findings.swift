@@ -4,14 +4,14 @@ import QuloudServices
 
 extension BucketStatus {
     package static let troubleHint =
-        "the node keeps retrying, and reports no chunk as missing meanwhile; see docs/network/object-storage.md"
+        "the node keeps retrying, and reports no chunk as missing meanwhile; see docs/larger-networks.md"
 
     /// What runs up a bill without anybody noticing.
     func costFinding(storedBytes: Int64) -> Finding? {
         if limitBytes == nil, storedBytes >= 10 << 30 {
             return Finding(
                 .note, .bucketCostly, "audits and scrubs download all of \(address) up to three times a month",
-                hint: "`stores convert` on the owner's node lowers that to 5 %; see docs/network/object-storage.md")
+                hint: "`stores convert` on the owner's node lowers that to 5 %; see docs/disks-and-buckets.md")
         }
         guard isVersioned == true else { return nil }
         return Finding(

@@ -183,8 +183,8 @@ extension FabricError: ExplainedError {
         case .unreachable: "check that the broker is running and that `[fabric] broker` has its address"
         case .unable: "check the broker's limits, disk and log; the problem is not on this node"
         case .denied:
-            "check the broker's credentials and permissions; see docs/network/external-broker.md"
-        case .unsuitable: "change the broker's configuration; docs/network/external-broker.md lists what Quloud needs"
+            "check the broker's credentials and permissions; see docs/larger-networks.md"
+        case .unsuitable: "change the broker's configuration; docs/larger-networks.md lists what Quloud needs"
         case .firstRelease: Failure.firstRelease("").hint ?? ""
         case .full:
             "raise `[broker] memory_max` or `store_max`, or wait for the holders to catch up; the broker's "

@@ -23,7 +23,7 @@ package struct RepairRecords: Sendable {
         } catch {
             throw Failure(
                 .failed, "the file repair/\(name) in the data directory is damaged",
-                hint: "check the disk; docs/network/delegated-repair.md explains what deleting the file loses")
+                hint: "check the disk; docs/reference/data-directory.md explains what deleting the file loses")
         }
     }
 
