@@ -29,6 +29,7 @@ import extensions
 import getting_started
 import job_faults
 import jobs
+import lifetime
 import links
 import mounts
 import outages
@@ -55,6 +56,7 @@ from story import PATIENCE, Skipped, transcript
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
 STORIES = {
+    "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **extensions.STORIES,
@@ -70,8 +72,11 @@ STORIES = {
     "previous-links": versions.previous_links,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
 }
+# Not part of --all: scripts/lifetime and scripts/bench run them.
+ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.beside_restic}
 # One story for each feature.
 SHORT_FORM = [
+    "lifetime",
     "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
@@ -79,7 +84,8 @@ SHORT_FORM = [
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
-SECONDS_MAX = 16 * PATIENCE
+# For the stories whose single steps take long.
+PATIENCES = {"lifetime": 600, **dict.fromkeys(ON_REQUEST, 1800)}
 AT_ONCE = int(os.environ.get("QULOUD_TEST_JOBS", "4"))
 PROGRAMS = "ip", "ss", "tc", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3"
 
@@ -117,7 +123,7 @@ def play(name, folder):
             print(f"ok: {name}: {title}", flush=True)
 
     def whole():
-        for test in STORIES[name](internet):
+        for test in (STORIES | ON_REQUEST)[name](internet):
             attempt(test.__name__.replace("_", " "), test)
         for machine in internet.machines:
             if machine.node:
@@ -131,12 +137,18 @@ def play(name, folder):
         disk.release()
 
 
+def show_results(folder, shown):
+    """Prints what follows the first `shown` bytes, and returns how many are printed then."""
+    results = (folder / "results").read_bytes()
+    print(results[shown:].decode(errors="replace"), end="", flush=True)
+    return len(results)
+
+
 def report(folder, is_verbose):
-    """Prints the results of a story, and returns how many tests passed, failed and were skipped."""
+    """Prints the logs of a failed story, and returns how many tests passed, failed and were skipped."""
     results = (folder / "results").read_text().splitlines()
     passed, failed, skipped = (sum(line.startswith(word) for line in results)
                                for word in ("ok: ", "FAILED: ", "skipped: "))
-    print(*results, sep="\n", flush=True)
     if failed or is_verbose:
         for log in folder / "transcript", *sorted(folder.glob("*/journal")):
             lines = log.read_text(errors="replace").splitlines()
@@ -145,29 +157,38 @@ def report(folder, is_verbose):
 
 
 def begin(folder):
+    """Returns the story's process and its deadline."""
     folder.mkdir()
+    patience = max(PATIENCE, PATIENCES.get(folder.name, 0))
     with open(folder / "results", "a") as results, open(folder / "transcript", "a") as log:
-        return subprocess.Popen([*ISOLATED, sys.executable, __file__, "--play", folder.name, folder],
-                                stdin=subprocess.DEVNULL, stdout=results, stderr=log)
+        process = subprocess.Popen([*ISOLATED, sys.executable, __file__, "--play", folder.name, folder],
+                                   stdin=subprocess.DEVNULL, stdout=results, stderr=log,
+                                   env=os.environ | {"QULOUD_TEST_PATIENCE": str(patience)})
+    return process, time.monotonic() + 16 * patience
 
 
 def run(names, scratch, is_verbose):
     began, waiting, running, counts = time.monotonic(), [scratch / name for name in names], {}, []
+    # A story that runs alone shows its results as they come.
+    shown = 0
     try:
         while waiting or running:
             while waiting and len(running) < AT_ONCE:
                 folder = waiting.pop(0)
-                running[folder] = begin(folder), time.monotonic() + SECONDS_MAX
+                running[folder] = begin(folder)
             time.sleep(0.2)
             for folder, (process, deadline) in list(running.items()):
                 if time.monotonic() > deadline:
                     process.kill()
+                if len(names) == 1:
+                    shown = show_results(folder, shown)
                 if process.poll() is None:
                     continue
                 if process.returncode != 0:
                     with open(folder / "results", "a") as results:
                         print(f"FAILED: {folder.name}: the story broke off with status {process.returncode}",
                               file=results)
+                show_results(folder, shown)
                 counts.append(report(folder, is_verbose))
                 del running[folder]
     finally:
@@ -194,7 +215,7 @@ def main(arguments):
         names = list(STORIES)
     if "--list" in arguments:
         return print(*names, sep="\n")
-    if "QULOUD" not in os.environ or not set(names) <= set(STORIES):
+    if "QULOUD" not in os.environ or not set(names) <= set(STORIES | ON_REQUEST):
         return f"{__doc__}\nStories: {', '.join(STORIES)}"
     if reason := reason_to_skip():
         print(f"skipped: {reason}")

@@ -7,7 +7,7 @@ import time
 from fleet import Failed
 
 # Seconds after which a command or a wait counts as stuck. It only matters when a test fails.
-PATIENCE = 600 if "QULOUD_SANITIZER" in os.environ else 150
+PATIENCE = int(os.environ.get("QULOUD_TEST_PATIENCE", "600" if "QULOUD_SANITIZER" in os.environ else "150"))
 
 
 class Skipped(Exception):

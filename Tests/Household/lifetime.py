@@ -1,0 +1,292 @@
+"""Years of one household, as a sequence of events. A new feature adds its events to `EVENTS`.
+
+Ada types only what an owner would. Retention, prune, audits and repair are the node's own work, on a clock that jumps.
+"""
+
+import functools
+import os
+
+import lifetime_files as files
+import peers
+import readme
+from fleet import Failed
+from lifetime_figures import Figures
+from lifetime_files import LONG, SHORT
+from lifetime_household import LEASE, Household, until
+from network import BROKER_PORT
+from story import expect
+from versions import previous_release
+
+# What the data has to exceed: a page of the catalog (8,192 chunks) and the segments of one manifest record.
+CHUNKS, SEGMENTS, PACKS, FOLDER_ENTRIES = 8300, 1024, 24, 8192
+
+
+# The first weeks, with one disk
+
+def ada_backs_up_to_a_disk(home):
+    nas = home.nas
+    home.documents = files.Documents(nas, home.size.documents)
+    files.write_archive(nas, home.size)
+    home.disk.plug(nas)
+    home.words = readme.words_in(nas.sudo("quloud init --quorum 2").text)
+    nas.sudo(f"quloud config set owner.lease {LEASE}")
+    home.start()
+    nas.sudo("quloud stores add usb /mnt/usb")
+    home.add_set("archive", "--schedule 'monthly 04:00' --keep-last 2")
+    home.add_set("documents", "--schedule manual --keep-within 8mo")
+    home.await_scheduled_backups()
+    home.back_up_documents()
+    home.await_green()
+
+
+def the_data_crosses_the_limits(home):
+    chunks, packs = home.status()["owner"]["chunks"], len(home.disk.packs)
+    entries = len(home.nas.json(f"quloud ls archive {files.WIDE_FOLDER}"))
+    segments = len(files.extents_of(home.nas.path(files.DISK_IMAGE)))
+    home.tell(f"{chunks} chunks in {packs} packs, a folder of {entries} files, a file of {segments} segments")
+    expect(chunks > CHUNKS, f"there are more than {CHUNKS} chunks")
+    expect(packs >= PACKS, "there are dozens of packs")
+    expect(entries > FOLDER_ENTRIES, "a folder is wide")
+    expect(segments > 2 * SEGMENTS, "a file takes several records of the manifest")
+
+
+def the_first_nights_pass(home):
+    home.nights_pass(home.size.nights // 3)
+
+
+def the_catalog_is_lost_and_recovered_from_the_disk(home):
+    home.settle()
+    home.stop()
+    for file in home.nas.path("/var/lib/quloud").glob("catalog.sqlite*"):
+        file.unlink()
+    if home.old_release:
+        report = home.recover("quloud recover --from /mnt/usb", status=3)
+        expect(report["missingChunks"] > CHUNKS // 2, f"release 0.4 overlooks chunks: {report}")
+    else:
+        home.recover_completely("quloud recover --from /mnt/usb")
+
+
+def ada_repairs_and_adds_her_receipts(home):
+    """An audit looks for orphans only in a store where the catalog knows of 1,024 chunks, as it then does."""
+    home.nas.sudo("quloud heal", 3 if home.old_release else 0)
+    files.write_receipts(home.nas)
+    home.add_set("receipts", "--schedule manual")
+    home.nas.sudo("quloud backup receipts")
+    home.figures.note_backups(home.nas)
+
+
+def ada_audits_a_day_later(home):
+    home.clock.advance(1)
+    home.nas.sudo("quloud audit")
+    trashed = home.chunks_in_trash()
+    if home.old_release:
+        expect(trashed > CHUNKS // 2, f"release 0.4 has released what it overlooked, not only {trashed} chunks")
+    else:
+        expect(trashed < 256, f"the audit has not released {trashed} chunks")
+
+
+def the_node_is_green_by_itself(home):
+    if home.old_release:
+        home.nas.install(home.internet.program)
+        home.tell("release 0.4 is upgraded")
+    home.start()
+    home.await_green()
+
+
+def nine_days_later_everything_restores(home):
+    """By then the disk's trash has been emptied."""
+    home.days_pass_switched_off(9)
+    home.restore_beside()
+    home.restore_oldest_documents()
+
+
+# A bucket
+
+def ada_adds_a_bucket(home):
+    home.nights_pass(1)
+    home.cloud.serve(home.nas)
+    home.nas.sudo(f"quloud stores add cloud {home.bucket} --off-site")
+    home.await_green()
+
+
+def more_nights_pass(home):
+    home.nights_pass(home.size.nights // 3)
+
+
+def the_machine_is_recovered_from_the_bucket_alone(home):
+    lost = home.lose_machine()
+    home.cloud.serve(home.nas)
+    home.recover_completely(f"quloud recover --from {home.bucket}")
+    home.start()
+    home.restore_everything(lost)
+    home.await_green()
+
+
+def the_disk_is_taken_up_without_a_second_copy(home):
+    home.take_up_disk()
+
+
+# Friends
+
+def ada_joins_three_friends(home):
+    """One of them never upgrades."""
+    programs = {"hub": None, "garden": None, "attic": home.old_release}
+    home.friends = [home.machine(place, name, program)
+                    for place, (name, program) in zip(home.friends_homes, programs.items(), strict=True)]
+    hub, *others = home.friends
+    hub.home.forward(BROKER_PORT, hub.address)
+    peers.init(hub, "--no-owner")
+    readme.start(hub)
+    for friend in others:
+        friend.sudo(f"quloud join hub.example {home.invitation(friend.name)} --no-owner")
+        readme.start(friend)
+    home.nas.sudo(f"quloud join hub.example {home.invitation('nas')}")
+
+    def missing_replicas():
+        owner = home.status()["owner"]
+        return max(0, 2 * owner["chunks"] - owner["valid"] - owner["unproved"])
+    until("the friends have two replicas of the history", missing_replicas)
+    home.await_green()
+
+
+def videos_are_erasure_coded(home):
+    files.write_videos(home.nas, home.size)
+    home.add_set("videos", "--schedule 'monthly 04:00' --keep-last 2 -o 'pieces=2 of 3'")
+    home.await_scheduled_backups()
+    home.await_green()
+    owner = home.status()["owner"]
+    expect(owner["chunksInPieces"] >= home.size.video_bytes // files.MB, "the videos are in pieces")
+    expect(owner["chunks"] - owner["chunksInPieces"] > CHUNKS, "the other sets are replicated")
+
+
+def the_last_nights_pass(home):
+    home.nights_pass(home.size.nights - len(home.history))
+    home.await_green()
+    snapshots = home.snapshots("documents")
+    expect(len(snapshots) >= home.size.nights, f"every night's snapshot is kept, not only {len(snapshots)}")
+    newest = [home.snapshots(name)[-1] for name in home.sets]
+    count = sum(snapshot["files"] for snapshot in newest)
+    stored = home.status()["owner"]["sealedBytes"]
+    home.tell(f"{len(snapshots)} snapshots of the documents; {count} files and {stored // files.MB} MB in all")
+    expect(count >= home.size.documents + home.size.mails + home.size.notes, "all files are backed up")
+    expect(stored >= home.size.photo_bytes + home.size.video_bytes, "no data has shrunk by compression")
+    home.figures.record(home, "after the nights")
+
+
+def the_machine_is_recovered_from_the_friends_alone(home):
+    lost = home.lose_machine()
+    home.recover_completely(f"quloud join hub.example {home.invitation('nas --replace')} --recover")
+    home.start()
+    home.restore_everything(lost)
+    home.take_up_bucket()
+    home.await_green()
+
+
+# The years
+
+def ada_forgets_her_receipts(home):
+    """Their last drill must not become overdue later."""
+    home.drill()
+    home.nas.sudo("quloud sets remove receipts")
+    home.sets.remove("receipts")
+    for snapshot in home.snapshots("receipts"):
+        home.nas.sudo(f"quloud forget {snapshot['id']}")
+
+
+def lost_packs_are_found_and_replaced(home):
+    garden = home.friends[1]
+    for packs in home.disk.packs, garden.path("/var/lib/quloud/blobs").glob("??/*"):
+        max(packs, key=lambda pack: pack.stat().st_size).unlink()
+    home.half_a_year_passes()
+    expect(any(int(event["fields"]["lost"]) for event in home.events("audit.finished")), "an audit has found the loss")
+    expect(any(int(event["fields"]["replicas"]) for event in home.events("heal.finished")), "a repair has made it good")
+
+
+def the_remaining_years_pass(home):
+    for _ in range(home.size.half_years - 1):
+        home.half_a_year_passes()
+        home.tell("half a year has passed")
+
+
+def retention_and_prune_have_freed_space(home):
+    # One start for the last prune, and one to empty the trash.
+    for days in 1, 8:
+        home.days_pass_switched_off(days)
+        home.await_green()
+    kept = home.snapshots("documents")
+    expect(len(kept) < 10, f"the nights' snapshots are forgotten, but {len(kept)} are left")
+    pruned = sum(int(event["fields"]["chunks"]) for event in home.events("prune.finished"))
+    expect(pruned >= files.RECEIPTS + home.size.nights, f"the receipts and the nights are pruned, not {pruned} chunks")
+    home.figures.record(home, "after the years")
+
+
+def the_machine_is_recovered_from_the_disk_alone(home):
+    lost = home.lose_machine()
+    for friend in home.friends:
+        friend.stop()
+    home.disk.plug(home.nas)
+    home.recover_completely("quloud recover --from /mnt/usb")
+    home.start()
+    home.restore_everything(lost)
+    home.nas.sudo("quloud stores add usb /mnt/usb")
+    home.take_up_bucket()
+    home.await_green()
+
+
+EVENTS = [
+    ada_backs_up_to_a_disk,
+    the_data_crosses_the_limits,
+    the_first_nights_pass,
+    the_catalog_is_lost_and_recovered_from_the_disk,
+    ada_repairs_and_adds_her_receipts,
+    ada_audits_a_day_later,
+    the_node_is_green_by_itself,
+    nine_days_later_everything_restores,
+    ada_adds_a_bucket,
+    more_nights_pass,
+    the_machine_is_recovered_from_the_bucket_alone,
+    the_disk_is_taken_up_without_a_second_copy,
+    ada_joins_three_friends,
+    videos_are_erasure_coded,
+    the_last_nights_pass,
+    the_machine_is_recovered_from_the_friends_alone,
+    the_disk_is_taken_up_without_a_second_copy,
+    ada_forgets_her_receipts,
+    lost_packs_are_found_and_replaced,
+    the_remaining_years_pass,
+    retention_and_prune_have_freed_space,
+    the_machine_is_recovered_from_the_disk_alone,
+]
+
+
+def live(home):
+    """Each event builds on those before it, so the first failure ends the story."""
+    done = []
+
+    def happen(event):
+        event(home)
+        done.append(event)
+
+    for event in EVENTS:
+        yield functools.update_wrapper(functools.partial(happen, event), event)
+        if event not in done:
+            raise Failed("the later events were left out")
+    home.tell("the story is over")
+    home.cloud.stop()
+
+
+def long_size():
+    return LONG.scaled(float(os.environ.get("QULOUD_LIFETIME_SCALE", "1")))
+
+
+def short_form(internet):
+    return live(Household(internet, SHORT, Figures(internet.folder), None))
+
+
+def long_form(internet):
+    return live(Household(internet, long_size(), Figures(internet.folder), previous_release("QULOUD_0_4", "0.4")))
+
+
+def beside_restic(internet):
+    figures = Figures(internet.folder, os.environ["QULOUD_LIFETIME_RESTIC"], os.environ["QULOUD_LIFETIME_FIGURES"])
+    return live(Household(internet, long_size(), figures, None))
