@@ -15,6 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from contextlib import contextmanager
 from pathlib import Path
 
 RUNNING, FOLDERS = [], []
@@ -272,6 +273,17 @@ def days_later(days):
         os.environ.update(LD_PRELOAD=f"{folder}/later.so", LATER_FILE=f"{folder}/seconds")
     with open(os.environ["LATER_FILE"], "r+b") as file:
         file.write(struct.pack("q", int(days * 86400)))
+
+
+@contextmanager
+def clock_at(moment):
+    """The quloud processes that start meanwhile begin at that time. Needs cc."""
+    days_later((moment - time.time()) / 86400)
+    try:
+        yield
+    finally:
+        stop_all()
+        days_later(float(os.environ.get("COMPAT_DAYS_LATER") or 0))
 
 
 def noise(seed, count):

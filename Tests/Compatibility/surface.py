@@ -1,5 +1,7 @@
 """Collects the facts of an interface from what commands and routes answer."""
 
+import re
+
 facts = set()
 
 
@@ -21,6 +23,12 @@ def seen(what, status, found):
     facts.add(f"exit {what}: {status}")
     for one in found:
         fields("json", what, one)
+
+
+def metrics(text):
+    facts.update(f"metric {name} {kind}" for name, kind in re.findall(r"^# TYPE (\S+) (\S+)", text, re.MULTILINE))
+    for name, labels in re.findall(r"^(\w+)\{(.*)\}", text, re.MULTILINE):
+        facts.add(f"metric {name} labels {','.join(sorted(re.findall(r'([a-z_]+)=', labels)))}")
 
 
 def tour(node, *lines, **more):

@@ -27,7 +27,7 @@ COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 # With the indented lines that give the reason.
 FAILURE = re.compile(r"^FAILED.*(?:\n +.*)*", re.MULTILINE)
 IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
-SHORT_RECORDS = "db7b956.tar.gz", "db7b956.txt"
+SHORT_RECORDS = "db7b956.tar.gz", "db7b956-stores.tar.gz", "db7b956.txt"
 OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
     "ArchiveTests": "Package/archive.py", "ImageTests": "Package/image.py",

@@ -26,15 +26,21 @@ class Browser:
             headers = {"Content-Type": "application/json"} | (
                 {"Authorization": f"Bearer {self.key}"} if self.key else {}
             )
-            connection.request(method, f"/api/v1/{path}", json.dumps(body) if method == "POST" else None, headers)
+            content = {"POST": json.dumps, "PUT": bytes}[method](body) if method != "GET" else None
+            connection.request(method, f"/api/v1/{path}", content, headers)
             answer = connection.getresponse()
             return answer.status, (objects(answer.read().decode().replace("\n", " ")) or [None])[0]
         finally:
             connection.close()
 
     def ask(self, method, path, /, shown=None, ok=(200, 202, 204), **body):
-        status, found = self.send(method, path, body)
-        what = f"{method} /api/v1/{shown or path}"
+        return self.noted(f"{method} /api/v1/{shown or path}", ok, *self.send(method, path, body))
+
+    def upload(self, path, content):
+        return self.noted(f"PUT /api/v1/{path}", (201,), *self.send("PUT", path, content))
+
+    @staticmethod
+    def noted(what, ok, status, found):
         if status not in ok:
             raise Wrong(f"{what}: {status} {found}")
         facts.add(f"route {what}: {status}")

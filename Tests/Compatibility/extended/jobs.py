@@ -39,14 +39,14 @@ def run(net, options=""):
     same("the answer", insist(net["anna"], f"job run papers '{QUESTION}' {options}")["answer"].strip(), ANSWER)
 
 
-def store(net):
+def store(net, trustee="cloud"):
     host = net["host"]
     net.file("papers/lease.txt", "The lease ends on 31 March 2031.\n")
     model = net.file("papers/small.gguf", "GGUF\0" + "weights\0" * 100)
     host.one("backup", "--vault", "papers", os.path.dirname(model))
     words = ",".join(do(net["ben"], "worker enrol")["words"])
     insist(host, f"worker approve ben --unverified-tpm --words {words}")
-    host.one("vault", "trust", "papers", "cloud")
+    host.one("vault", "trust", "papers", trustee)
     do(host, f"job allow papers --model {model} --worker ben")
     do(host, f"vault entitle papers {net.card('anna')} --jobs-only", "vault entitle for a job")
     net.card("host")

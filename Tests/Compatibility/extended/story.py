@@ -92,9 +92,9 @@ def tour(root, program):
         setup_mode.tour(net)
 
 
-def steps(net, *checks):
+def steps(net, is_installed, *checks):
     for title, check, *needed in checks:
-        if all(map(has, needed)):
+        if all(map(is_installed, needed)):
             yield title
             check(net)
         else:
@@ -115,6 +115,7 @@ def in_place(fixture, program, old):
         cluster.await_whole(net)
         yield from steps(
             net,
+            has,
             # First, because later commands would wait for that member.
             ("the last member follows the takeover", takeover.check),
             ("a backup comes back from the bucket", bucket.check),
@@ -146,9 +147,14 @@ def words_alone(fixture, program, old):
         cluster.await_whole(net)
         yield from steps(
             net,
+            has,
             ("the rebuilt bucket node serves its backup", bucket.check),
             ("the host's snapshots come back, and every copy is proved", backups.check),
             ("its sets are back", web.check_recovered),
             ("its table is queried with the recovered keys", tables.check, BFV),
         )
         net.stop(*net.nodes)
+
+
+def checks(fixture, program, old):
+    return in_place(fixture, program, old), words_alone(fixture, program, old)
