@@ -306,12 +306,15 @@ extension OwnerStatus {
         let known = Set(drills.map(\.set))
         let never = sets.filter { set in
             guard let drillWithinSeconds, let first = set.firstAt, !known.contains(set.name) else { return false }
-            return Double(time.now - first) / 1000 > drillWithinSeconds
+            // The results of a lost machine's drills do not come back.
+            return Double(time.now - max(first, recoveredAt ?? first)) / 1000 > drillWithinSeconds
         }
+        let untested =
+            recoveredAt == nil ? "never been tested with a restore drill" : "had no restore drill since the recovery"
         return never.map { set in
             Finding(
                 .attention, .drillOld, of: set.name,
-                "\(SafeText.line(set.name)) has never been tested with a restore drill",
+                "\(SafeText.line(set.name)) has \(untested)",
                 hint:
                     "run `quloud drill \(Wording.argument(set.name))` to check that its files can be restored"
             )

@@ -13,6 +13,9 @@ extension OwnerService {
 
     /// - Parameter unreachable: see `recoverability(without:)`.
     package func status(without unreachable: Set<NodeID> = []) async throws -> OwnerStatus {
+        // No drill could ever replace the result for a set that has no snapshot left.
+        let drilled = Set(try await newestOfEachSet().map(\.notes.set))
+        let drills = try await context.catalog.drills().filter { drilled.contains($0.set) }
         var status = OwnerStatus(
             summary: try await context.catalog.summary(), snapshots: try await context.catalog.snapshots(),
             unlearnt: try await context.catalog.unlearnt().count,
@@ -22,10 +25,11 @@ extension OwnerService {
             quorum: context.settings.copies, historyProblem: history.problem, clock: context.clock,
             broker: context.broker, grace: context.settings.grace, leaving: context.attendance.leaving,
             sets: sets.reports(among: try await context.catalog.snapshots(), now: context.time.now),
-            drills: try await context.catalog.drills(), drillWithin: context.settings.drillWithin,
+            drills: drills, drillWithin: context.settings.drillWithin,
             hold: background.hold)
         let partial = try await context.catalog.allSnapshots().partial
         status.partialSnapshots = partial.isEmpty ? nil : partial.map(SnapshotReport.init)
+        status.recoveredAt = try await context.lastRecovery()?.milliseconds
         status.isCheckingCatalog = context.releaseLock.isSuspended.value ? true : nil
         status.chunksInPieces = try await context.catalog.summary().chunksInPieces
         status.recoverability = try await recoverability(without: unreachable)

@@ -269,6 +269,7 @@ package struct OwnerService: Sendable {
                 context, observer: observer, withoutList: withoutList, withForgotten: withForgotten, members: members,
                 early: early)
             let result = try await history.watching { try await recovery.run() }
+            try await context.noteRecovery()
             try await raiseRedundancy(afterLearning: context.catalog.allSnapshots())
             return result
         }

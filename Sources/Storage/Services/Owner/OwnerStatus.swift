@@ -120,6 +120,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var databases: Databases?
     /// The maximum age of the last drill; nil if there is no limit.
     package var drillWithinSeconds: Double?
+    /// When this machine last recovered its catalog; nil if it never did.
+    package var recoveredAt: Int64?
     /// Why background work is paused; nil if it is not.
     package var hold: BackgroundHold?
     package var witnessing: Witnessing = .init()
