@@ -185,6 +185,22 @@ import Testing
         try file.check("storage-proof.txt")
     }
 
+    /// The released vector shows the layout with two chunks, which no holder has ever accepted and the encoder refuses.
+    private static func retrievalOfTwoChunks() throws -> [UInt8] {
+        let (keys, chunks) = (try Fixture.owner(), [Fixture.chunk, Fixture.otherChunk])
+        var writer = WireWriter(.retrieveRequest)
+        Fixture.context(for: try Fixture.node().id).write(to: &writer)
+        writer.put(chunks.count, as: UInt16.self)
+        for chunk in chunks { writer.put(chunk) }
+        let body = SHA256.hash(writer.bytes)
+        for chunk in chunks {
+            let proof = try keys.own.retrievalKeys(of: chunk).prove(
+                domain: OwnershipRequest.domain, transcript: chunk.value.bytes + body.bytes, entropy: FixedEntropy())
+            writer.put(raw: proof)
+        }
+        return writer.bytes
+    }
+
     @Test func messages() throws {
         var file = VectorFile()
         file.note("messages as MessageSamples.swift makes them; hedges of bytes 5a, nonces of bytes 07")
@@ -196,7 +212,8 @@ import Testing
         file.put("other_chunk", Fixture.otherChunk.value.bytes)
         file.note("the messages")
         for sample in try MessageSample.all() where sample.name != "store_acks" {
-            file.put(sample.name.replacing(" ", with: "_"), sample.bytes)
+            let bytes = sample.name == "retrieveRequest" ? try Self.retrievalOfTwoChunks() : sample.bytes
+            file.put(sample.name.replacing(" ", with: "_"), bytes)
         }
         let direct = try MessageSample.directStoreRequest()
         file.put(direct.name, direct.bytes)

@@ -59,6 +59,7 @@ struct MessageSample: Sendable, CustomTestStringConvertible {
             (.keepHead(try headPut(Fixture.context(for: node), chunks)), node),
         ]
         return try all.map { terms, node in
+            let chunks = Array(chunks.prefix(terms.kind.chunksMax))
             let request = OwnershipRequest(terms, context: Fixture.context(for: node), chunks: chunks)
             let byRetrieval = request.kind == .retrieveRequest || request.kind == .locateRequest
             let claims = try chunks.map {

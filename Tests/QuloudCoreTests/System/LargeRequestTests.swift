@@ -1,4 +1,5 @@
 import QuloudCrypto
+import QuloudHolder
 import QuloudRuntime
 import QuloudTestKit
 import Testing
@@ -54,20 +55,25 @@ extension SystemTests {
                     return try OwnershipRequest(.locate(answerTo: .numbered(1)), context: head, chunks: chunks)
                         .signed(with: { _ in claim }, entropy: context.entropy)
                 }
-                func failure(_ request: PeerClient.Request) async -> FabricError? {
-                    await #expect(throws: FabricError.self) {
-                        try await context.peers.ask(holders[0].id, .locate, timeout: .seconds(3600), request: request) {
-                            _, _ in true
-                        }
+                let node = holders[0].id
+                let unsent = await #expect(throws: FabricError.self) {
+                    try await context.peers.ask(node, .locate, timeout: .seconds(3600)) {
+                        try locate(257, $0)
+                    } accept: { _, _ in
+                        true
                     }
                 }
-                #expect(await failure { try locate(257, $0) } == .oversizedRequest)
-                let refusal = await failure { head in
-                    var bytes = try locate(256, head)
-                    bytes[bytes.count - 256 * 96 - 1] += 1
-                    return bytes
+                #expect(unsent == .oversizedRequest)
+                let refusal = await #expect(throws: FabricError.self) {
+                    try await context.peers.ask(node, .locate, timeout: .seconds(3600)) { head in
+                        var bytes = try locate(256, head)
+                        bytes[bytes.count - 256 * 96 - 1] += 1
+                        return bytes
+                    } accept: { _, _ in
+                        true
+                    }
                 }
-                #expect(refusal?.isSilence == true && refusal?.description.contains("too large") == true)
+                #expect(refusal == FabricError(.nobody, "node \(node.short) refused a locate request as too large"))
                 #expect(holders[0].context.counters.values.dropped["oversized"] == 2)
             }
         }

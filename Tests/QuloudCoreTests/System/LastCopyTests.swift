@@ -63,7 +63,7 @@ extension SystemTests {
                 holders[0].blobs.tamper(with: damaged.key) { $0[$0.count - 1] ^= 1 }
                 _ = try await owner.audit()
                 let replicas = try await owner.catalog.replicas(of: chunks)
-                #expect(replicas[chunks[0]] == nil && replicas[chunks[1]]?.map(\.state) == [.valid])
+                #expect(replicas[chunks[0], default: []].isEmpty && replicas[chunks[1]]?.map(\.state) == [.valid])
                 #expect(owner.notes.value.contains { $0.event == .copiesFound })
             }
         }

@@ -100,11 +100,13 @@ extension SystemTests {
                     if kind != .locate, let other = holders.first(where: { $0.id != holder.id }) {
                         #expect(await other.honest.answer(same) == nil)
                     }
-                    // As another kind of question.
+                    // As another kind of question, for which it may be too large.
+                    world.expectOversizedRequests()
                     for other in QuestionKind.allCases where other != kind {
                         let question = Question(
                             kind: other, request: crossing.bytes, returnAddress: address, sender: thief.member)
-                        #expect(await holder.honest.answer(question) == nil)
+                        let refusal = RequestRefusal.signed(by: holder.keys, request: SHA256.hash(crossing.bytes))
+                        #expect([nil, refusal].contains(await holder.honest.answer(question)))
                     }
                 }
                 for holder in holders {

@@ -53,12 +53,14 @@ extension SystemTests {
             }
         }
 
-        /// A chunk that no book tells of would use up the quota.
+        /// A copy beyond the quorum that no book tells of would use up the quota.
         @Test func straysAreLetGo() async throws {
             try await withStock { _, holders, owner, _ in
                 let stray = try #require(
                     try await owner.catalog.replicas(after: nil, on: holders[0].id, limit: 1).first)
                 owner.catalog.forget(stray.id)
+                // The two others are enough.
+                for quorum in [3, 2] { try await owner.catalog.setQuorum(to: quorum) }
                 func isTrashed() async throws -> Bool {
                     try await holders[0].holdings().first { $0.chunk == stray.chunk }?.state == .trashed
                 }

@@ -139,10 +139,10 @@ extension SystemTests {
                 #expect(later != earlier)
                 let requests = NodeRequests(owner.context)
                 try await requests.commit(
-                    owner.handle(of: chunk), winners: [holders[1].id], of: earlier, at: holders[0].id)
+                    [owner.handle(of: chunk)], winners: [holders[1].id], of: earlier, at: holders[0].id)
                 #expect(try await holders[0].holdings().allSatisfy { $0.state == .stored })
                 try await requests.commit(
-                    owner.handle(of: chunk), winners: [holders[1].id], of: later, at: holders[0].id)
+                    [owner.handle(of: chunk)], winners: [holders[1].id], of: later, at: holders[0].id)
                 #expect(try await holders[0].holdings().count(where: { $0.state == .trashed }) == 1)
             }
         }

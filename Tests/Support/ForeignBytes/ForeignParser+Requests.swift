@@ -58,8 +58,7 @@ extension ForeignParser {
                         winners: [keys.node.id, NodeID(Bytes32())], of: MailboxID(keys.mailbox.publicKey))
                 default: .retrieve
                 }
-            let request = OwnershipRequest(
-                terms, context: context, chunks: chunks)
+            let request = OwnershipRequest(terms, context: context, chunks: Array(chunks.prefix(kind.chunksMax)))
             return [try request.signed(with: { _ in keys.claim }, entropy: NoEntropy())]
         } parse: { bytes in
             let keys = try ForeignKeys.all()

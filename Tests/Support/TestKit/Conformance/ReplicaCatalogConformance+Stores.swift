@@ -31,6 +31,7 @@ extension ReplicaCatalogConformance {
         try await catalog.accept(losses: [.numbered(1), .numbered(2), .numbered(3)])
         let placed = try await catalog.chunks(lackingAt: store.id, numbered: 0..<100, withUnplaced: false)
         let all = try await catalog.chunks(lackingAt: store.id, numbered: 0..<100, withUnplaced: true)
-        try require(placed.count < 3 && all.count == 3, "a loss that was accepted is listed only with the unplaced")
+        try require(placed.map(\.id), is: [.numbered(1), .numbered(3)], "what it lacks after a loss was accepted")
+        try require(all.map(\.id), is: (1...4).map { ChunkID.numbered($0) }, "the same with the unplaced")
     }
 }
