@@ -19,6 +19,7 @@ from versions import previous_release
 
 # What the data has to exceed: a page of the catalog (8,192 chunks) and the segments of one manifest record.
 CHUNKS, SEGMENTS, PACKS, FOLDER_ENTRIES = 8300, 1024, 24, 8192
+MONTHLY = "--schedule 'monthly 04:00' --keep-last 2"
 
 
 # The first weeks, with one disk
@@ -30,9 +31,11 @@ def ada_backs_up_to_a_disk(home):
     home.disk.plug(nas)
     home.words = readme.words_in(nas.sudo("quloud init --quorum 2").text)
     nas.sudo(f"quloud config set owner.lease {LEASE}")
+    # By default, every twenty nights would read all replicas.
+    nas.sudo("quloud config set audit.cover_within 180d")
     home.start()
     nas.sudo("quloud stores add usb /mnt/usb")
-    home.add_set("archive", "--schedule 'monthly 04:00' --keep-last 2")
+    home.add_set("archive", MONTHLY)
     home.add_set("documents", "--schedule manual --keep-within 8mo")
     home.await_scheduled_backups()
     home.back_up_documents()
@@ -70,7 +73,7 @@ def ada_repairs_and_adds_her_receipts(home):
     """An audit looks for orphans only in a store where the catalog knows of 1,024 chunks, as it then does."""
     home.nas.sudo("quloud heal", 3 if home.old_release else 0)
     files.write_receipts(home.nas)
-    home.add_set("receipts", "--schedule manual")
+    home.add_set("receipts", MONTHLY)
     home.nas.sudo("quloud backup receipts")
     home.figures.note_backups(home.nas)
 
@@ -151,7 +154,7 @@ def ada_joins_three_friends(home):
 
 def videos_are_erasure_coded(home):
     files.write_videos(home.nas, home.size)
-    home.add_set("videos", "--schedule 'monthly 04:00' --keep-last 2 -o 'pieces=2 of 3'")
+    home.add_set("videos", f"{MONTHLY} -o 'pieces=2 of 3'")
     home.await_scheduled_backups()
     home.await_green()
     owner = home.status()["owner"]

@@ -12,6 +12,7 @@ from disks import Disk
 from lifetime_files import MB, RESTORED, SETS
 from lifetime_machines import AgeingMachine, Clock, mount_scratch, preloading
 from own_buckets import Cloud
+from routers import await_broker
 from s3_servers import BUCKET, Garage
 from story import PATIENCE, expect
 
@@ -122,9 +123,14 @@ class Household:
         until("the stores are checked", obstacle)
 
     def days_pass_switched_off(self, days):
-        """A node begins its hourly work, such as a prune, when it starts. No jump of the clock brings that forward."""
+        """No jump of the clock brings a prune or the renewal of a certificate forward, but a node's start does."""
         self.stop()
+        for friend in reversed(self.friends):
+            friend.stop()
         self.clock.advance(days)
+        for friend in self.friends:
+            readme.start(friend)
+        await_broker(self.friends)
         self.start()
         self.await_upkeep_of_stores()
 

@@ -54,6 +54,8 @@ class AgeingMachine(Machine):
         super().__init__(home, name, program)
         # As under systemd, the service sees the disks that are mounted after its start.
         self.namespaces.shell("mount --make-shared /mnt")
+        # Garage holds back the body of a small response until its header is acknowledged, which takes 40 ms.
+        self.namespaces.shell("ip route change local 127.0.0.1 dev lo table local proto kernel src 127.0.0.1 quickack 1")
         shutil.copytree(clock.folder, self.path("/srv/clock"), copy_function=os.link)
         self.variables = preloading("/srv/clock")
 
