@@ -213,8 +213,10 @@ def the_remaining_years_pass(home):
 
 def retention_and_prune_have_freed_space(home):
     # One start for the last prune, and one to empty the trash.
-    for days in 1, 8:
+    for days in 3, 8:
         home.days_pass_switched_off(days)
+        home.await_scheduled_backups()
+        home.back_up_documents()
         home.await_green()
     kept = home.snapshots("documents")
     expect(len(kept) < 10, f"the nights' snapshots are forgotten, but {len(kept)} are left")

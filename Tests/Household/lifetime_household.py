@@ -117,7 +117,7 @@ class Household:
         self.figures.note_backups(self.nas)
 
     def await_upkeep_of_stores(self):
-        """The daily listing, after which a store empties its trash."""
+        """The listing after which a store empties its trash. Outside the daily hour, it is due after two days."""
         def obstacle():
             return [store for store in self.nas.json("quloud stores") if store.get("listedAt", 0) < self.clock.jumped_at]
         until("the stores are checked", obstacle)
