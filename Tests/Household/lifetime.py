@@ -93,6 +93,10 @@ def the_node_is_green_by_itself(home):
         home.nas.install(home.internet.program)
         home.tell("release 0.4 is upgraded")
     home.start()
+    until("the disk lacks nothing", lambda: home.status()["owner"]["stores"][0]["lackingChunks"])
+    if home.old_release:
+        # That release did not note its recovery, so status asks for a drill until the schedule has run one.
+        home.drill()
     home.await_green()
 
 
