@@ -16,6 +16,7 @@ import cuts
 import databases
 import growth
 import jobs
+import lifetime
 import lines as line_benchmark
 import logs
 import migration
@@ -38,7 +39,7 @@ GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
          "rooms": rooms, "buckets": buckets, "stores": stores, "objects": objects}
-LINES, SCALE, CUTS, NAS = "lines", "scale", "cuts", "nas"
+LINES, SCALE, CUTS, NAS, LIFETIME = "lines", "scale", "cuts", "nas", "lifetime"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
 
@@ -73,11 +74,11 @@ def arguments():
     options = parser.parse_args()
     options.folder = os.path.abspath(options.folder)
     options.against = options.against and os.path.abspath(options.against)
-    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, LINES, SCALE, CUTS, NAS, *ALONE}
+    known = {row.name for row in ROWS} | set(corpora.DESCRIPTIONS) | {GROWTH, DATABASES, LINES, SCALE, CUTS, NAS, LIFETIME, *ALONE}
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
-    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, "buckets", "stores"]),
+    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, LIFETIME, "buckets", "stores"]),
                                 ("--nats-server", options.nats_server, [SCALE, CUTS])):
         if path is not None and not set(options.names) & set(users):
             parser.error(f"{option} works only with {' or '.join(users)}")
@@ -87,7 +88,7 @@ def arguments():
         options.quloud = os.path.abspath(options.program)
     if unknown or options.runs < 1 or not 0 < options.scale <= 1:
         parser.error(f"unknown name {unknown[0]}: see --list" if unknown else "--runs from 1, --scale above 0 up to 1")
-    alone = [name for name in options.names if name in (LINES, SCALE, CUTS, NAS, *ALONE)]
+    alone = [name for name in options.names if name in (LINES, SCALE, CUTS, NAS, LIFETIME, *ALONE)]
     if alone and len(options.names) > 1:
         parser.error(f"{alone[0]} cannot be combined with other names: run it separately")
     if options.households not in HOUSEHOLDS:
@@ -106,6 +107,7 @@ def show_names():
     print(f"  {SCALE:14} 10, 50 and 200 members: the broker's cost per member and chunk; only when it is named")
     print(f"  {CUTS:14} a cluster of three: pauses after power cuts; only when it is named")
     print(f"  {NAS:14} hard disks: seeks, flushes, memory and starts, projected to terabytes; only when it is named")
+    print(f"  {LIFETIME:14} reads, space and memory after 200 snapshots and after years; only when it is named")
     print("  buckets        a holder on a local S3 server, beside one on disk; only when it is named")
     print("  stores         an own disk beside restic, and an own bucket beside that; only when it is named")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
@@ -175,6 +177,8 @@ def main():
         return cuts.main(options, machine(options))
     if options.names == [NAS]:
         return nas.main(options, machine(options))
+    if options.names == [LIFETIME]:
+        return lifetime.main(options, machine(options))
     if len(options.names) == 1 and options.names[0] in ALONE:
         return print("\n".join(tables.limits(ALONE[options.names[0]].measure(options))))
     others = [name for name in options.names if name not in (GROWTH, DATABASES)]
