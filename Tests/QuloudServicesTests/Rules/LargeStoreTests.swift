@@ -84,6 +84,15 @@ import Testing
         }
     }
 
+    @Test func statusDoesNotOfferToUnplugDuringABackup() async throws {
+        try await withDisk { home, _ in
+            let owner = try await home.node().owner()
+            let during = try await owner.taking(.backup, { _ in }) { _ in try await owner.storeStatuses() }
+            #expect(during?.map(\.mayUnplug) == [false])
+            #expect(try await owner.storeStatuses()?.map(\.mayUnplug) == [true])
+        }
+    }
+
     @Test func aRepairWritesNothingThatTheDiskHas() async throws {
         try await withDisk { home, disk in
             try await CatalogLoss.replicas.strike(disk.dataChunks().map(\.id), in: home.catalog)

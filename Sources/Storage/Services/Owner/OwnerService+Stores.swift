@@ -89,8 +89,13 @@ extension OwnerService {
     package func storeStatuses() async throws -> [StoreStatus]? {
         guard !context.stores.isEmpty else { return nil }
         let (summary, current) = (try await context.catalog.summary(), try await currentStores())
+        // A disk's open files are noticed only every few seconds, and a backup may write to it at any moment.
+        let isBackingUp = board.work.contains { $0.kind == .backup }
         return context.stores.all.map { known in
-            StoreStatus(known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey)
+            var status = StoreStatus(
+                known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey)
+            if isBackingUp, known.writable != nil { status.mayUnplug = false }
+            return status
         }
     }
 }
