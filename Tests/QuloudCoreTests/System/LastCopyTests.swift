@@ -1,3 +1,4 @@
+import QuloudHolder
 import QuloudTestKit
 import Testing
 
@@ -77,6 +78,20 @@ extension SystemTests {
                 try await CatalogLoss.chunks.strike(old, in: owner.catalog)
                 _ = try await owner.audit()
                 #expect(try await trashed(holders) == Set(old))
+            }
+        }
+
+        @Test func anUndeleteThatComesTooLateLeavesNoLoss() async throws {
+            try await withBackup(holders: 1) { _, holders, owner, first in
+                owner.tree.write("/home/file", testBytes(200_000, seed: 2))
+                try await owner.backup()
+                try await owner.forget(first)
+                _ = try await owner.prune()
+                _ = try await owner.release()
+                owner.pass(Self.day * 9)
+                _ = try await ExpireLeases(holders[0].context).sweep()
+                await #expect(throws: ChunkUnavailable.self) { try await BringBack(owner.context).run(first) }
+                #expect(try await owner.catalog.summary().chunksWithoutReplica == 0)
             }
         }
 

@@ -12,7 +12,13 @@ package struct BringBack: Sendable {
         try await HistoryGuard(context).check()
         let holders = Set(try await Discovery(context).holders().map(\.node))
         let learner = ChunkLearner(context, holders: holders, isForNews: true)
-        try await learner.learn(snapshot)
+        do {
+            try await learner.learn(snapshot)
+        } catch let error as ChunkUnavailable {
+            // The snapshot stays forgotten, so status must not miss its chunks.
+            try await context.catalog.accept(losses: learner.missingNews)
+            throw error
+        }
         let written = try await HistoryWriter(context).write(.bringBack(snapshot))
         try await HeadKeeper(context).spread(written.head)
         return await learner.counts.missing

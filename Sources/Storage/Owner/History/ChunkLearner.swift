@@ -16,6 +16,8 @@ actor ChunkLearner {
 
     /// Leaves alone what the catalog has.
     private let isForNews: Bool
+    /// With `isForNews`: the chunks that it added to the catalog, and found nowhere.
+    private(set) var missingNews: [ChunkID] = []
 
     /// - Parameter holders: those that are known to be there.
     init(_ context: OwnerContext, holders: Set<NodeID>, isForNews: Bool = false) {
@@ -103,6 +105,7 @@ actor ChunkLearner {
         let reception = Reception(context)
         let (found, beside) = try await locate(batch, reception)
         let now = context.clock.now
+        let before = isForNews ? try await context.catalog.numbers(of: batch.map(\.whole.id)) : nil
         try await context.catalog.prepare(batch.map { $0.prepared(context.settings, at: now) })
         let held = found.sorted { $0.key < $1.key }.flatMap(\.value)
         var accepted = held.filter { !$0.receipt.isOfTrash }.map { AcceptedReplica($0, reception) }
@@ -118,10 +121,12 @@ actor ChunkLearner {
         accepted += own
         if !accepted.isEmpty { try await context.catalog.record(accepted) }
         replicas += accepted.count
-        missing += batch.count { chunk in
+        let lost = batch.filter { chunk in
             let held = chunk.held.count { found[$0.id] != nil || beside[$0.id] != nil || readable.contains($0.id) }
             return held < chunk.needed && !readable.contains(chunk.whole.id)
         }
+        missing += lost.count
+        if let before { missingNews += lost.map(\.whole.id).filter { before[$0] == nil } }
     }
 
     /// A store that is only read gives no replicas, and may have pieces.
