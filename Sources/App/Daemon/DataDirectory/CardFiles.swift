@@ -45,11 +45,14 @@ extension CardFiles {
         do {
             return try await pool.run(work)
         } catch {
-            throw error.code == EEXIST
-                ? Failure(.failed, "\(file.text) already exists", hint: "choose another file name")
-                : Failure(
-                    .failed, "cannot write \(file.text): \(error.message)",
-                    hint: "check that the folder exists, is writable and has free space")
+            guard error.code != EEXIST else {
+                throw Failure(.failed, "\(file.text) already exists", hint: "choose another file name")
+            }
+            let hint =
+                error.code == EROFS
+                ? "the service may only read most folders; choose a file in its data directory, and move it afterwards"
+                : "check that the folder exists, is writable and has free space"
+            throw Failure(.failed, "cannot write \(file.text): \(error.message)", hint: hint)
         }
     }
 }
