@@ -15,7 +15,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from pathlib import Path
 
 RUNNING, FOLDERS = [], []
@@ -57,8 +57,9 @@ def scratch():
 
 
 def stop_all():
-    for node in reversed(RUNNING[:]):  # the broker's node was started first
-        node.stop()
+    with ExitStack() as stops:  # in reverse, because the broker's node was started first
+        for node in RUNNING:
+            stops.callback(node.stop)
 
 
 @atexit.register
@@ -138,7 +139,12 @@ class Node:
             with open(os.environ["COMPAT_TRACE"], "a", errors="replace") as trace:
                 said = done.stdout[:9000] + done.stderr[:2000]
                 print(time.strftime("%T"), f"{self.name}$", *arguments, f"-> {done.returncode}\n{said}", file=trace)
+        self.expect_within_limits(done.stdout + done.stderr)
         return done
+
+    def expect_within_limits(self, text):
+        if line := re.search(r".*exceeds a limit of the protocol.*", text):
+            raise Wrong(f"{self.name}: {line[0][:400]}")
 
     def all(self, *arguments, ok=(0,), what=None, **more):
         """With --json; gives every object of standard output."""
@@ -206,6 +212,8 @@ class Node:
             except subprocess.TimeoutExpired:
                 self.process.kill()
                 self.process.wait()
+            if os.path.exists(self.log):
+                self.expect_within_limits(read(self.log))
 
 
 def start(*nodes):

@@ -11,7 +11,8 @@ extension StoreWorld {
         let before = try await storedChunks()
         let kept = needed.filter { $0.isKept(among: before) }
         stage.log("the catalog forgets: \(loss)")
-        try await loss.strike(needed.map(\.id).filter { _ in draw { $0.chance(0.5) } }, in: catalog)
+        let certain = draw { $0.one(of: needed.map(\.id)) }
+        try await loss.strike(needed.map(\.id).filter { id in id == certain || draw { $0.chance(0.5) } }, in: catalog)
         stage.scheduler.pass(.seconds(2 * 86_400))
         let operations: [any Operation] = [AuditRequest(), PruneRequest(), AuditRequest(), HealRequest()]
         for operation in operations {
