@@ -19,7 +19,8 @@ extension Audit {
             let isLarge = holder.replicas.counting >= context.settings.largeFrom
             // A holder that was not asked may keep the head that shows this catalog to be old.
             let releases = isLarge && result.unasked.isEmpty && (isPeer || current.contains(node))
-            let isLacking = isPeer ? summary.chunksBelowQuorum > 0 : summary.lacking(at: node) > 0
+            // A minimal holder may not list its chunks, and a small audit would wait in vain. A repair finds those.
+            let isLacking = isPeer ? isLarge && summary.chunksBelowQuorum > 0 : summary.lacking(at: node) > 0
             guard releases || isLacking else { continue }
             let known = holder.replicas.counting + pending[node, default: PendingReleases()].copies
             do {
