@@ -68,7 +68,7 @@ import Testing
             #expect(try await fleet.owner.run("backup", fleet.folder.path + "/docs").exit == .code(0))
             let text = try String(contentsOfFile: fleet.owner.configuration, encoding: .utf8)
             for (quorum, areBelow) in [(2, true), (1, false)] {
-                try text.replacingOccurrences(of: "quorum = 1", with: "quorum = \(quorum)")
+                try text.replacingOccurrences(of: "replicas = 1", with: "replicas = \(quorum)")
                     .write(toFile: fleet.owner.configuration, atomically: true, encoding: .utf8)
                 #expect(try await fleet.owner.run("reload").exit == .code(0))
                 let status = try await fleet.owner.run("status", "--json").object(StatusReport.self)

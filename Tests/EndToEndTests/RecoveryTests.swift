@@ -165,7 +165,7 @@ import Testing
         try homes.folder.write("armed", "")
         let starting = Task { try await garden.start(within: .seconds(300)) }
         let recovered = try await homes.recoverHost()
-        for part in ["papers, photos, dump", "[owner] quorum = 1", "touch \(ran)", "keep the data until at least"] {
+        for part in ["papers, photos, dump", "[owner] replicas = 1", "touch \(ran)", "keep the data until at least"] {
             #expect(recovered.contains(part), "\(recovered)")
         }
         try await homes.host.start()
@@ -233,7 +233,7 @@ import Testing
         #expect(uninvited.exit == .code(20) && uninvited.text.contains("CODE --recover"), "\(uninvited)")
         let code = try await homes.code("garden", "--replace")
         let recovered = try await again.run(["join", homes.address, code, "--recover"] + words + data)
-        try #require(recovered.exit == .code(0) && recovered.text.contains("quorum = 1"), "\(recovered)")
+        try #require(recovered.exit == .code(0) && recovered.text.contains("replicas = 1"), "\(recovered)")
         #expect(try await homes.host.replicas(on: lost) == 0)
         try await again.start()
         try await eventually("the usage is booked to the new machine") {

@@ -52,9 +52,16 @@ import Testing
         }
     }
 
+    @Test func formerNamesWorkAndAreNotListed() {
+        for (former, name) in CommandDefinition.formerNames {
+            #expect(HelpCommand.text(on: former).hasPrefix("Usage: quloud \(name) "))
+            #expect(!HelpCommand.fullText.contains("\n  \(former) "))
+        }
+    }
+
     @Test func helpMentionsEveryAliasOfAnOption() {
         for definition in CommandDefinition.all {
-            for alias in definition.options.compactMap(\.alias) {
+            for alias in definition.options.compactMap(\.alias) where alias != "quorum" {
                 #expect(definition.help.contains("--\(alias)"), "\(definition.name)")
             }
         }

@@ -33,7 +33,7 @@ import Testing
             }
         }
         let configuration = try #require(pages["quloud-config.5"])
-        for key in ConfigurationKey.all { #expect(configuration.contains("\\fB\(key.name) = ")) }
+        for key in ConfigurationKey.all { #expect(configuration.contains("\\fB\(key.shown.name) = ")) }
     }
 
     @Test func helpIsTakenApartWhole() throws {
@@ -58,7 +58,7 @@ import Testing
         }
         #expect(
             try await offered(["quloud", "re"]) == [
-                "recover", "restore", "restores", "rewrite", "requests", "releases", "resume", "reload",
+                "recover", "restore", "restores", "rewrite", "requests", "releases", "resume", "reload", "repair",
             ])
         #expect(try await offered(["quloud", "node", "dr"]) == ["drain"])
         #expect(try await offered(["quloud", "--config", "/x", "backup", "--exc"]) == ["--exclude", "--exclude-file"])

@@ -85,7 +85,11 @@ package struct ConfigurationEdit: Sendable {
     ///   - index: which `[[backup]]` or `[[notify]]`, for their keys.
     ///   - toml: nil removes the key, so that its default applies.
     package mutating func set(_ key: ConfigurationKey, at index: Int? = nil, to toml: String?) throws {
-        try change(index.map { "\(key.section)[\($0)].\(key.name)" } ?? key.path, to: toml)
+        let paths = key.spellings.map { key in index.map { "\(key.section)[\($0)].\(key.name)" } ?? key.path }
+        // A file keeps the name that it has for the key.
+        let chosen = paths.first(where: editor.has) ?? paths.first(where: editor.showsDefault) ?? paths[0]
+        for other in paths where other != chosen && editor.has(other) { try change(other, to: nil) }
+        try change(chosen, to: toml)
     }
 
     package mutating func set(_ overrides: [ConfigurationOverride]) throws {
@@ -103,7 +107,7 @@ package struct ConfigurationEdit: Sendable {
     /// Adds a `[[backup]]` or `[[notify]]` at the end.
     package mutating func append(_ values: [(key: ConfigurationKey, toml: String)]) {
         guard let section = values.first?.key.section else { return }
-        editor.append(["[[\(section)]]"] + values.map { "\($0.key.name) = \($0.toml)" })
+        editor.append(["[[\(section)]]"] + values.map { "\($0.key.shown.name) = \($0.toml)" })
     }
 
     package mutating func append(tables: String) {

@@ -2,19 +2,20 @@ import QuloudCore
 import QuloudServices
 
 extension ConfigurationKey {
-    /// The key that `typed` names among `keys`: "owner.quorum", or "quorum" if only one section has it.
+    /// The key that `typed` names among `keys`: "owner.replicas", or "replicas" if only one section has it.
     package static func find(_ typed: String, among keys: [ConfigurationKey]) throws(Failure) -> ConfigurationKey {
         let name = typed.stripped.lowercased().replacing("-", with: "_")
-        var found = keys.filter { $0.path == name || $0.name == name }
+        var found = keys.filter { $0.spellings.contains { $0.path == name || $0.name == name } }
         // Scripts rely on "capacity" and the like to mean the holder's.
         if found.count > 1 { found.removeAll { $0.section == "strangers" } }
         if found.count == 1 { return found[0] }
         guard found.isEmpty else {
             throw Failure(
                 .usage, "several sections have a key \(name)",
-                hint: "write one of: \(found.map(\.path).joined(separator: ", "))")
+                hint: "write one of: \(found.map(\.shown.path).joined(separator: ", "))")
         }
-        let nearest = Suggestion.nearest(to: name, among: keys.map(name.contains(".") ? \.path : \.name))
+        let nearest = Suggestion.nearest(
+            to: name, among: keys.flatMap(\.spellings).map(name.contains(".") ? \.path : \.name))
         let command = ["backup": "sets", "notify": "notify", "store": "stores"][String(name.prefix { $0 != "." })]
         throw Failure(
             .usage, "unknown key \(typed)",
@@ -45,7 +46,7 @@ extension ConfigurationKey {
             }
         } catch {
             throw Failure(
-                .usage, "\(title): \(error.message)",
+                .usage, "\(shown.title): \(error.message)",
                 hint: "nothing was changed; `quloud config example` explains the key")
         }
     }

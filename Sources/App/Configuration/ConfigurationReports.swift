@@ -2,7 +2,7 @@ import QuloudServices
 
 /// The value of one key.
 package struct SettingReport: Encodable, Sendable {
-    /// Section and name, such as "owner.quorum".
+    /// Section and name, such as "owner.quorum". A key that has two names is given under the older one.
     package let key: String
     /// The value as it would be written in node.toml.
     package let toml: String

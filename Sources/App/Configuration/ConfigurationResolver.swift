@@ -21,7 +21,7 @@ package struct ConfigurationOverride: Sendable, Equatable {
     package let key: String
     /// As it was typed.
     package let value: String
-    /// The option it was given by, for messages: `--quorum`.
+    /// The option it was given by, for messages: `--replicas`.
     package let flag: String
 
     /// Stands for `flag value` on the command line.
@@ -60,6 +60,10 @@ private struct ConfigurationResolver {
     var configuration = Configuration()
     var origins: [String: ConfigurationProblem.Origin] = [:]
     var problems: [ConfigurationProblem] = []
+    /// For each key of the file, the name under which it was found.
+    var namesInFile: [String: String] = [:]
+
+    private static let spellings = ConfigurationKey.all.flatMap { key in key.spellings.map { (typed: $0, key: key) } }
 
     init(paths: ConfigurationPaths, retired: [RetiredKey]) {
         (self.paths, self.retired) = (paths, retired)
@@ -93,14 +97,23 @@ private struct ConfigurationResolver {
             } else if let complaint = complaint(about: entry) {
                 report(origin, complaint)
                 skipped.insert(entry.path)
-            } else if let key = ConfigurationKey.named(entry.path) {
-                warn(of: entry.value, for: key, at: origin)
-                store(key, from: origin, directory: file.directory) { () throws(ValueProblem) in
+            } else if let (typed, key) = Self.spellings.first(where: { $0.typed.path == entry.path }) {
+                requireOneName(typed, of: key.path, at: origin)
+                warn(of: entry.value, for: typed, at: origin)
+                store(key, as: typed, from: origin, directory: file.directory) { () throws(ValueProblem) in
                     try key.value(of: entry.value)
                 }
                 skipped.insert(entry.path)
             }
         }
+    }
+
+    /// TOML refuses a key that stands twice, but cannot know that two names mean one key.
+    private mutating func requireOneName(
+        _ typed: ConfigurationKey, of place: String, at origin: ConfigurationProblem.Origin
+    ) {
+        guard let other = namesInFile.updateValue(typed.title, forKey: place) else { return }
+        report(origin, "\(typed.title): is the same key as \(other); remove one of them")
     }
 
     /// Rates by hours: `up = { "08:00-18:00" = "2 Mbit/s" }` is the same as `up = ["08:00-18:00 2 Mbit/s"]`.
@@ -142,9 +155,11 @@ private struct ConfigurationResolver {
         if rest.contains("[") { return true }
         if rest.isEmpty {
             origins["\(list.section)[\(list.append(&configuration))]"] = origin
-        } else if let key = list.keys.first(where: { $0.name == rest }) {
-            warn(of: entry.value, for: key, at: origin)
-            store(key, of: list, from: origin, directory: file.directory) { () throws(ValueProblem) in
+        } else if let key = list.keys.first(where: { $0.spellings.contains { $0.name == rest } }) {
+            let typed = key.name == rest ? key : key.shown
+            requireOneName(typed, of: entry.path[...end] + key.name, at: origin)
+            warn(of: entry.value, for: typed, at: origin)
+            store(key, as: typed, of: list, from: origin, directory: file.directory) { () throws(ValueProblem) in
                 try key.value(of: entry.value)
             }
         } else if let example = list.tables[rest] {
@@ -152,7 +167,7 @@ private struct ConfigurationResolver {
                 report(origin, "[[\(list.section)]] \(rest): must be a table, such as \(example)")
             }
         } else {
-            let nearest = Suggestion.nearest(to: rest, among: list.keys.map(\.name))
+            let nearest = Suggestion.nearest(to: rest, among: list.keys.map(\.shown.name))
             report(
                 origin, "[[\(list.section)]] \(rest): unknown key" + (nearest.map { "; did you mean \"\($0)\"?" } ?? "")
             )
@@ -163,9 +178,11 @@ private struct ConfigurationResolver {
     mutating func read(_ environment: [String: String]) {
         let prefixes = ConfigurationKey.sections.map { "QULOUD_\($0.name.uppercased())_" }
         for (name, value) in environment.sorted(by: { $0.key < $1.key }) {
-            guard prefixes.contains(where: { name.hasPrefix($0) }) else { continue }
-            if let key = ConfigurationKey.all.first(where: { $0.environmentName == name }) {
-                warn(of: .string(value), for: key, at: .environment(name: name))
+            if let (typed, key) = Self.spellings.first(where: { $0.typed.environmentName == name }) {
+                if let other = key.variable(in: environment), other != name {
+                    report(.environment(name: name), "is the same variable as \(other); remove one of them")
+                }
+                warn(of: .string(value), for: typed, at: .environment(name: name))
                 store(key, from: .environment(name: name), directory: paths.workingDirectory) {
                     () throws(ValueProblem) in
                     try key.value(of: value)
@@ -173,8 +190,8 @@ private struct ConfigurationResolver {
             } else if let key = retired.first(where: { $0.environmentName == name }) {
                 configuration.warnings.append(
                     ConfigurationProblem(origin: .environment(name: name), message: key.warning))
-            } else {
-                let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.all.map(\.environmentName))
+            } else if prefixes.contains(where: { name.hasPrefix($0) }) {
+                let nearest = Suggestion.nearest(to: name, among: Self.spellings.map(\.typed.environmentName))
                 report(.environment(name: name), "unknown variable" + (nearest.map { "; did you mean \($0)?" } ?? ""))
             }
         }
@@ -194,8 +211,10 @@ private struct ConfigurationResolver {
 
     // MARK: - Values
 
+    /// - Parameter typed: the key under the name that the file gives it, for messages.
     private mutating func store(
-        _ key: ConfigurationKey, of list: ConfigurationList? = nil, from origin: ConfigurationProblem.Origin,
+        _ key: ConfigurationKey, as typed: ConfigurationKey? = nil, of list: ConfigurationList? = nil,
+        from origin: ConfigurationProblem.Origin,
         directory: String, _ value: () throws(ValueProblem) -> ConfigurationValue
     ) {
         origins[key.path] = origin
@@ -212,7 +231,7 @@ private struct ConfigurationResolver {
         } catch {
             // A single option says its own name; a file or a variable needs the key's.
             if case .file = origin {
-                report(origin, "\(key.title): \(error.message)")
+                report(origin, "\((typed ?? key).title): \(error.message)")
             } else {
                 report(origin, error.message)
             }
@@ -234,7 +253,7 @@ private struct ConfigurationResolver {
     /// What is wrong with the place of an entry, whatever its value.
     private func complaint(about entry: TOMLEntry) -> String? {
         let parts = entry.path.split(separator: ".", maxSplits: 1).map(String.init)
-        let isSection = ConfigurationKey.sections.contains { $0.name == parts[0] }
+        let isSection = Self.spellings.contains { $0.typed.section == parts[0] }
         guard parts.count == 2 else {
             if isSection {
                 return entry.value == .table ? nil : "[\(parts[0])] is a section; put its header on a separate line"
@@ -242,8 +261,8 @@ private struct ConfigurationResolver {
             return entry.value == .table ? unknownSection(parts[0]) : unknownKey(parts[0])
         }
         guard isSection else { return unknownSection(parts[0]) }
-        guard ConfigurationKey.named(entry.path) == nil else { return nil }
-        let names = ConfigurationKey.all.filter { $0.section == parts[0] }.map(\.name)
+        let names = Self.spellings.filter { $0.typed.section == parts[0] }.map(\.typed.name)
+        guard !names.contains(parts[1]) else { return nil }
         if let nearest = Suggestion.nearest(to: parts[1], among: names) {
             return "[\(parts[0])] \(parts[1]): unknown key; did you mean \"\(nearest)\"?"
         }
@@ -255,14 +274,14 @@ private struct ConfigurationResolver {
         if title == nil, let list = Suggestion.nearest(to: name, among: ConfigurationList.all.map(\.section)) {
             return "\(name): unknown key; did you mean [[\(list)]]?"
         }
-        let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.all.map(\.name))
-        let owner = ConfigurationKey.all.first { $0.name == nearest }
+        let nearest = Suggestion.nearest(to: name, among: Self.spellings.map(\.typed.name))
+        let owner = Self.spellings.first { $0.typed.name == nearest }?.key.shown
         return "\(title ?? name): unknown key" + (owner.map { "; did you mean \($0.title)?" } ?? "")
     }
 
     private func unknownSection(_ name: String) -> String {
         let lists = ConfigurationList.all.map(\.section)
-        let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.sections.map(\.name) + lists)
+        let nearest = Suggestion.nearest(to: name, among: ConfigurationKey.shownSections.map(\.name) + lists)
         let title = nearest.map { lists.contains($0) ? "[[\($0)]]" : "[\($0)]" }
         return "[\(name)]: unknown section" + (title.map { "; did you mean \($0)?" } ?? "")
     }

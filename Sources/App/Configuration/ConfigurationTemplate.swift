@@ -9,7 +9,7 @@ package enum ConfigurationTemplate {
         The configuration of a Quloud node, in TOML. A line that starts with "#name =" shows a key and its default; \
         remove the "#" to change it. Sizes are written as "512 MiB", "200G" or "1.5 TB", and durations as \
         "90s", "15min", "12h" or "7 days". In paths, "~/" is the home folder, and relative paths start at this file's \
-        folder. Environment variables such as QULOUD_OWNER_QUORUM override this file. Do not put secrets here, only \
+        folder. Environment variables such as QULOUD_OWNER_REPLICAS override this file. Do not put secrets here, only \
         the paths of the files that contain them.
         """
 
@@ -19,30 +19,28 @@ package enum ConfigurationTemplate {
         """
     /// The keys that most people decide on.
     private static let usualKeys: Set = [
-        "node.label", "holder.capacity", "holder.blob_dir", "owner.quorum", "limits.up",
+        "node.label", "holder.capacity", "holder.blob_dir", "owner.replicas", "limits.up",
     ]
 
     /// Every key, with its meaning and default.
     package static func render() -> String {
         var lines = wrapped(introduction)
-        for section in ConfigurationKey.sections {
+        for section in ConfigurationKey.shownSections {
             lines += [""] + wrapped(section.documentation) + ["[\(section.name)]"]
-            for key in ConfigurationKey.all where key.section == section.name {
+            for key in section.keys {
                 lines += [""] + wrapped(key.documentation) + ["#\(key.name) = \(key.text(key.defaultValue))"]
             }
         }
         return (lines + ConfigurationList.all.flatMap(Self.lines)).joined(separator: "\n") + "\n"
     }
 
-    /// - Parameter values: by `ConfigurationKey.path`.
+    /// - Parameter values: by the path of the shown key.
     private static func short(_ values: [String: ConfigurationValue]) -> String {
         var lines = wrapped(shortIntroduction)
-        for section in ConfigurationKey.sections.map(\.name) {
-            let keys = ConfigurationKey.all.filter {
-                $0.section == section && (values[$0.path] != nil || usualKeys.contains($0.path))
-            }
+        for section in ConfigurationKey.shownSections {
+            let keys = section.keys.filter { values[$0.path] != nil || usualKeys.contains($0.path) }
             guard !keys.isEmpty else { continue }
-            lines += ["", "[\(section)]"]
+            lines += ["", "[\(section.name)]"]
             for key in keys {
                 let value = values[key.path]
                 if value == nil { lines += wrapped(key.documentation.firstSentence) }
@@ -57,7 +55,7 @@ package enum ConfigurationTemplate {
         var lines = [""] + wrapped(list.documentation) + ["#[[\(list.section)]]"]
         for key in list.keys {
             lines += [""] + wrapped(key.documentation)
-            lines.append("#\(key.name) = \(key.text(list.example[key.name] ?? key.defaultValue))")
+            lines.append("#\(key.shown.name) = \(key.text(list.example[key.name] ?? key.defaultValue))")
         }
         return lines
     }
@@ -75,7 +73,7 @@ package enum ConfigurationTemplate {
                 if case .path = key.kind, case .text(let text) = value {
                     value = .text(paths.absolute(text, from: paths.workingDirectory))
                 }
-                values[key.path] = value
+                values[key.shown.path] = value
             } catch {
                 problems.append(ConfigurationProblem(origin: .flag(name: override.flag), message: error.message))
             }

@@ -44,11 +44,12 @@ package struct PortableSettings: Sendable {
 
     package var stored: [UInt8] {
         let lines = values.map { "\($0.key.path) = \($0.key.text($0.value))\n" }
-        return Array((lines.joined() + backupTables + notifyTables + Self.tables(of: stores)).utf8)
+        let sets = Self.tables(backups.map(Configuration.init(backup:)), ConfigurationKey.backupKeys)
+        return Array((lines.joined() + sets + notifyTables + Self.tables(of: stores)).utf8)
     }
 
     package var backupTables: String {
-        Self.tables(backups.map(Configuration.init(backup:)), ConfigurationKey.backupKeys)
+        Self.tables(backups.map(Configuration.init(backup:)), ConfigurationKey.backupKeys.map(\.shown))
     }
     package var notifyTables: String {
         Self.tables(notifies.map(Configuration.init(notify:)), ConfigurationKey.notifyKeys)

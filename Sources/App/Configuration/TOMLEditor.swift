@@ -32,6 +32,15 @@ struct TOMLEditor {
 
     var bytes: [UInt8] { Array(lines.map { $0 + lineEnd }.joined().utf8) }
 
+    func has(_ path: String) -> Bool { (try? Self.values(in: lines))?.contains { $0.path == path } ?? false }
+
+    /// Whether the key's section has a comment such as `#capacity = "100 GiB"`.
+    func showsDefault(_ path: String) -> Bool {
+        let section = path.prefix { $0 != "." }
+        let block = lines.drop { $0 != "[\(section)]" }.dropFirst().prefix { !$0.hasPrefix("[") && !$0.hasPrefix("#[") }
+        return block.contains { $0.hasPrefix("#\(path.dropFirst(section.count + 1)) = ") }
+    }
+
     /// Adds lines at the end, after an empty one.
     mutating func append(_ more: [String]) {
         lines += (lines.last?.isEmpty == false ? [""] : []) + more

@@ -36,13 +36,18 @@ enum Reference {
 
     static func configuration() -> String {
         var text = header("Configuration", markdown(ConfigurationTemplate.introduction))
-        for section in ConfigurationKey.sections {
+        for section in ConfigurationKey.shownSections {
             text += "## [\(section.name)]\n\n\(markdown(section.documentation))\n\n"
-            text += table(ConfigurationKey.all.filter { $0.section == section.name }, withEnvironment: true)
+            text += table(section.keys, withEnvironment: true)
         }
         for list in ConfigurationList.all {
             text += "## [[\(list.section)]]\n\n\(markdown(list.documentation))\n\n"
-            text += table(list.keys, withEnvironment: false)
+            text += table(list.keys.map(\.shown), withEnvironment: false)
+        }
+        text += "## Older names\n\nThese names and their variables keep working, and JSON output uses them.\n\n"
+        text += "| Older name | Key |\n|---|---|\n"
+        for key in ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys) where key.spellings.count > 1 {
+            text += "| `\(key.title)` | `\(key.shown.title)` |\n"
         }
         return text
     }
@@ -64,7 +69,7 @@ enum Reference {
         ("init", [NewNode.self]), ("recover", [RecoverReport.self]), ("key list", [VaultReport.self]),
         ("key rotate", [RotateReport.self]), ("invite", [InviteReport.self, FriendReport.self]),
         ("join", [NewNode.self]),
-        ("friends", [FriendsReport.self]), ("grant", [FriendReport.self]), ("leave", [LeaveReport.self]),
+        ("friends", [FriendsReport.self]), ("quota", [FriendReport.self]), ("leave", [LeaveReport.self]),
         ("holdings extend", [ExtensionReport.self]), ("holdings unlock", [UnlockReport.self]),
         ("hub status", [HubStatus.self]), ("hub offer", [HubStatus.self]), ("hub add", [HubStatus.self]),
         ("hub remove", [HubStatus.self]), ("hub takeover", [SuccessionReport.self]),
@@ -97,7 +102,7 @@ enum Reference {
         ("friends admit", [AdmitReport.self]), ("status --if-lost", [IfLostReport.self]),
         ("delegate", [DelegatesReport.self]), ("delegate add", [GivenTokenReport.self]),
         ("delegate revoke", [GivenTokenReport.self]), ("delegate decline", [DelegatesReport.self]),
-        ("heal", [HealReport.self]), ("drill", [DrillReport.self]), ("pause", [PauseReport.self]),
+        ("repair", [HealReport.self]), ("drill", [DrillReport.self]), ("pause", [PauseReport.self]),
         ("log append", [LogAppendReport.self]), ("log list", [LogReport.self]), ("log verify", [LogVerifyReport.self]),
         ("log prove", [LogProofReport.self]), ("log check", [ProvenEventReport.self]), ("log trim", [LogReport.self]),
         ("resume", [PauseReport.self]), ("status", [StatusReport.self]), ("page", [PageInvitation.self]),

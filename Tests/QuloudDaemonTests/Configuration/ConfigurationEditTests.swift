@@ -108,7 +108,7 @@ import Testing
             try await withFile(template) { file in
                 try setQuorum("2", in: file)
                 let text = try content(file)
-                #expect(text == template.replacing("\n#quorum = 3\n", with: "\nquorum = 2\n"))
+                #expect(text == template.replacing("\n#replicas = 3\n", with: "\nreplicas = 2\n"))
             }
         }
     }
@@ -165,7 +165,7 @@ import Testing
             try #require(isPrepared)
             try setQuorum("2", in: link)
             let (text, kept, isLink) = (try content(file), mode(of: file) & 0o777, mode(of: link) & S_IFMT == S_IFLNK)
-            #expect(text == "[owner]\nquorum = 2\n")
+            #expect(text == "[owner]\nreplicas = 2\n")
             #expect(kept == permissions)
             #expect(isLink)
         }

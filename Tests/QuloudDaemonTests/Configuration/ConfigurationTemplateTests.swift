@@ -29,8 +29,8 @@ import Testing
         let entries = try TOMLDocument.entries(of: Array(uncommented(text).utf8)).filter {
             entry in entry.value != .table && !ConfigurationList.all.contains { $0.section == entry.path }
         }
-        let ofLists = ConfigurationList.all.flatMap { list in list.keys.map { "\(list.section)[0].\($0.name)" } }
-        #expect(entries.map(\.path) == ConfigurationKey.all.map(\.path) + ofLists)
+        let ofLists = ConfigurationList.all.flatMap { list in list.keys.map { "\(list.section)[0].\($0.shown.name)" } }
+        #expect(entries.map(\.path) == ConfigurationKey.all.map(\.shown.path) + ofLists)
         let paths = ConfigurationPaths(home: "/home/ada", workingDirectory: "/", isOfMachine: false)
         let file = ConfigurationFile(name: "node.example.toml", directory: "/", bytes: Array(uncommented(text).utf8))
         var configuration = try Configuration.resolve(file: file, paths: paths)
@@ -67,7 +67,7 @@ import Testing
         let text = try ConfigurationTemplate.render(overriding: [], paths: paths)
         #expect(text.split(separator: "\n", omittingEmptySubsequences: false).count <= 30)
         #expect(text.contains("\n#capacity = "))
-        #expect(text.contains("\n#quorum = 3\n"))
+        #expect(text.contains("\n#replicas = 3\n"))
         for variant in [text, uncommented(text)] {
             let file = ConfigurationFile(name: "node.toml", directory: "/", bytes: Array(variant.utf8))
             #expect(try Configuration.resolve(file: file, paths: paths) == Configuration.resolve(paths: paths))
@@ -83,7 +83,8 @@ import Testing
     }
 
     @Test func noTwoVariablesHaveOneName() {
-        #expect(Set(ConfigurationKey.all.map(\.environmentName)).count == ConfigurationKey.all.count)
+        let names = ConfigurationKey.all.flatMap(\.spellings).map(\.environmentName)
+        #expect(Set(names).count == names.count)
     }
 
     /// With a value other than the default, so that a key that reads or writes nothing cannot pass.

@@ -8,25 +8,27 @@ extension CommandDefinition {
         RecoverCommand.definition,
     ]
 
-    static let groups: [(title: String, commands: [CommandDefinition])] = [
+    typealias Group = (title: String, commands: [CommandDefinition])
+
+    static let groups: [Group] = [
         (
             "History",
             [
                 ListCommand.definition, FindCommand.definition, DiffCommand.definition, DumpCommand.definition,
-                MountCommand.definition, StatisticsCommand.definition, PageCommand.definition,
-                RestoresCommand.definition, RewriteCommand.definition,
+                MountCommand.definition, RestoresCommand.definition, ForgetCommand.definition, PruneCommand.definition,
+                UndeleteCommand.definition, RewriteCommand.definition,
             ]
         ),
         (
             "Maintain",
             [
-                AuditCommand.definition, HealCommand.definition, DrillCommand.definition, ForgetCommand.definition,
-                PruneCommand.definition, UndeleteCommand.definition, AcceptCommand.definition, KeyCommand.definition,
-                PlanCommand.definition, OperationsCommand.definition,
+                AuditCommand.definition, HealCommand.definition, DrillCommand.definition, AcceptCommand.definition,
+                KeyCommand.definition, PlanCommand.definition, ConvertCommand.definition, StatisticsCommand.definition,
+                OperationsCommand.definition,
             ]
         ),
         (
-            "Members",
+            "Network",
             [
                 FriendsCommand.definition, GrantCommand.definition, HoldingsCommand.definition, ScrubCommand.definition,
                 LeaveCommand.definition, HubCommand.definition, MembersCommand.definition, DelegateCommand.definition,
@@ -36,46 +38,54 @@ extension CommandDefinition {
         (
             "Node",
             [
-                NodeCommand.definition, ConfigCommand.definition, NotifyCommand.definition, ReloadCommand.definition,
-                PauseCommand.definition, PauseCommand.resumeDefinition,
-                DoctorCommand.definition,
-                EventsCommand.definition, MetricsCommand.definition,
-            ]
-        ),
-        (
-            "Sharing",
-            [
-                ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
-                VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition, JobCommand.definition,
-                WorkerCommand.definition,
-            ]
-        ),
-        (
-            "Data",
-            [
-                DatabaseCommand.definition, LogCommand.definition, TokenCommand.definition, CustodyCommand.definition,
-                PointerCommand.definition,
-                ExportCommand.definition, ImportCommand.definition, MigrateCommand.definition,
-                ConvertCommand.definition,
+                NodeCommand.definition, PageCommand.definition, ConfigCommand.definition, NotifyCommand.definition,
+                ReloadCommand.definition, PauseCommand.definition, PauseCommand.resumeDefinition,
+                DoctorCommand.definition, EventsCommand.definition, MetricsCommand.definition,
             ]
         ),
         (
             "Other",
             [
-                ProfileCommand.definition, RoomCommand.definition, TableCommand.definition, BFVCommand.definition,
-                ModelCommand.definition, VersionCommand.definition, CompletionsCommand.definition,
+                DatabaseCommand.definition, MigrateCommand.definition, ExportCommand.definition,
+                ImportCommand.definition, VersionCommand.definition, CompletionsCommand.definition,
                 HelpCommand.definition,
             ]
         ),
     ]
 
-    /// All commands, in the order of the help.
-    static let all = everyday + groups.flatMap(\.commands)
-
-    /// Other names: restic's and Borg's, and the manual's terms.
-    static let aliases = [
-        "check": "audit", "repair": "heal", "quota": "grant", "peers": "friends", "extract": "restore", "ui": "page",
+    /// What backups do not need.
+    static let extensions: [Group] = [
+        (
+            "Sharing",
+            [
+                ShareCommand.definition, SharesCommand.definition, OpenCommand.definition, ContactCommand.definition,
+                VaultCommand.definition, RequestsCommand.definition, ReleasesCommand.definition,
+            ]
+        ),
+        (
+            "Logs",
+            [LogCommand.definition, TokenCommand.definition, CustodyCommand.definition, PointerCommand.definition]
+        ),
+        (
+            "Computing",
+            [
+                ModelCommand.definition, JobCommand.definition, WorkerCommand.definition, RoomCommand.definition,
+                ProfileCommand.definition, TableCommand.definition, BFVCommand.definition,
+            ]
+        ),
     ]
 
-    static func named(_ name: String) -> CommandDefinition? { all.first { $0.name == aliases[name] ?? name } }
+    /// All commands, in the order of the help.
+    static let all = everyday + (groups + extensions).flatMap(\.commands)
+
+    /// Other names that help lists, such as restic's and Borg's.
+    static let aliases = ["check": "audit", "peers": "friends", "extract": "restore", "ui": "page"]
+
+    /// Names from earlier releases, which keep working and which help does not list.
+    static let formerNames = ["heal": "repair", "grant": "quota"]
+
+    static func named(_ name: String) -> CommandDefinition? {
+        let current = aliases[name] ?? formerNames[name] ?? name
+        return all.first { $0.name == current }
+    }
 }

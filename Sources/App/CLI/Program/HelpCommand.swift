@@ -21,11 +21,11 @@ struct HelpCommand: Command {
 
     /// What the program is for.
     static let description = """
-        Backs up your folders to nodes that you need not trust, and stores their encrypted backups.
+        Backs up your folders to disks, buckets and friends' machines, which it need not trust.
         """
 
     static let examples = [
-        "quloud init --broker tls://nas.example:4222", "quloud backup ~/Documents",
+        "quloud init", "quloud stores add usb /mnt/usb", "quloud backup ~/Documents",
         "quloud restore latest --to ~/restored", "quloud help backup",
     ]
 
@@ -34,15 +34,14 @@ struct HelpCommand: Command {
         if let definition = topic.flatMap({ CommandDefinition.named($0) }) {
             return definition.help + "\n\n" + globalOptions + "\n"
         }
-        let groups = CommandDefinition.groups.map { row($0.title, $0.commands.map(\.name).joined(separator: " ")) }
         return """
             Usage: quloud COMMAND [arguments] [options]
             Everyday commands:
-            \(CommandDefinition.everyday.map { row($0.name, $0.summary) }.joined(separator: "\n"))
-
+            \(summaries(of: CommandDefinition.everyday))
             More commands:
-            \(groups.joined(separator: "\n"))
-
+            \(names(in: CommandDefinition.groups))
+            Extensions:
+            \(names(in: CommandDefinition.extensions))
             Run `quloud help COMMAND` for details, or `quloud help --all` for a full list.
 
             """
@@ -51,13 +50,16 @@ struct HelpCommand: Command {
     /// Every command with its summary, and what all commands have in common.
     static var fullText: String {
         let aliases = CommandDefinition.aliases.sorted { $0.key < $1.key }.map { row($0.key, "same as \($0.value)") }
+        let groups =
+            CommandDefinition.groups + CommandDefinition.extensions.map { ("\($0.title) (extension)", $0.commands) }
         return """
             Usage: quloud COMMAND [arguments] [options]
 
             \(description)
 
             Commands:
-            \(CommandDefinition.all.map { row($0.name, $0.summary) }.joined(separator: "\n"))
+            \(summaries(of: CommandDefinition.everyday))
+            \(groups.map { "\($0.title):\n\(summaries(of: $0.commands))" }.joined(separator: "\n"))
 
             Aliases:
             \(aliases.joined(separator: "\n"))
@@ -71,6 +73,14 @@ struct HelpCommand: Command {
               \(examples.joined(separator: "\n  "))
 
             """
+    }
+
+    private static func summaries(of commands: [CommandDefinition]) -> String {
+        commands.map { row($0.name, $0.summary) }.joined(separator: "\n")
+    }
+
+    private static func names(in groups: [CommandDefinition.Group]) -> String {
+        groups.map { row($0.title, $0.commands.map(\.name).joined(separator: " ")) }.joined(separator: "\n")
     }
 
     private static func row(_ name: String, _ text: String) -> String {

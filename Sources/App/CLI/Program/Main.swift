@@ -22,6 +22,11 @@ struct Main {
     private static func run() async -> Int32 {
         // Not those of Swift, which mends what is not UTF-8.
         let words = ProcessArguments.all().dropFirst().map { RawText(bytes: $0) }
+        if words.isEmpty {
+            // As git does: it helps a person, and a script whose command is missing still fails.
+            Output(GlobalOptions()).text(HelpCommand.text(on: nil))
+            return Failure.Kind.usage.rawValue
+        }
         switch CommandLineParser.parse(words) {
         case .success(let invocation):
             do {

@@ -10,7 +10,7 @@ extension SettingsReport {
     init(_ written: Configuration, running: Configuration, environment: [String: String]) {
         self.init()
         values = Self.values(BrowserKeys.general, in: running)
-        overridden = BrowserKeys.general.filter { environment[$0.key.environmentName] != nil }.map(\.name)
+        overridden = BrowserKeys.general.filter { $0.key.variable(in: environment) != nil }.map(\.name)
         warnings = running.warnings.map(\.message)
         sets = written.backups.map { set in
             let one = Configuration(backup: set)

@@ -20,7 +20,7 @@ struct SetupPlan: Sendable {
         func add(_ path: String, _ value: String?) {
             guard let value = value?.stripped, !value.isEmpty else { return }
             // The environment would override the file at the next start.
-            let given = ConfigurationKey.named(path).flatMap { environment[$0.environmentName] }
+            let given = ConfigurationKey.named(path)?.variable(in: environment).flatMap { environment[$0] }
             overrides.append(ConfigurationOverride(key: path, value: given ?? value, flag: path))
         }
         if request.action == .recover {

@@ -57,10 +57,10 @@ struct SettingsReturn: Sendable {
         let written = try TOMLDocument.entries(of: try BoundedFile.read(file, sizeMax: ConfigurationLoader.sizeMax))
         let set = given.union(written.map(\.path))
         var values = saved.values.filter { isBrokerHost || $0.key.path != PortableSettings.publicHost }
-        report.kept = values.filter { set.contains($0.key.path) && $0.key.read(configuration) != $0.value }
-            .map(\.key.title)
-        values.removeAll { set.contains($0.key.path) }
-        report.keys = values.map { "\($0.key.title) = \($0.key.text($0.value))" }
+        func isSet(_ key: ConfigurationKey) -> Bool { key.spellings.contains { set.contains($0.path) } }
+        report.kept = values.filter { isSet($0.key) && $0.key.read(configuration) != $0.value }.map(\.key.shown.title)
+        values.removeAll { isSet($0.key) }
+        report.keys = values.map { "\($0.key.shown.title) = \($0.key.text($0.value))" }
 
         let (backups, notifies) = (
             configuration.backups.isEmpty ? saved.backups : [], configuration.notifies.isEmpty ? saved.notifies : []

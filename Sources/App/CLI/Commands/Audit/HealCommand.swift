@@ -3,13 +3,13 @@ import QuloudDaemon
 import QuloudPresentation
 import QuloudServices
 
-/// `quloud heal`: replace lost replicas now.
+/// `quloud repair`: replace lost replicas now.
 enum HealCommand {
     static let definition = CommandDefinition(
-        name: "heal", summary: "repair backups by replacing lost replicas",
+        name: "repair", summary: "replace lost replicas",
         options: [Option("accept-losses")],
         help: """
-            Usage: quloud heal [options]
+            Usage: quloud repair [options]
 
             Uploads new replicas of every chunk that has too few valid ones, and lists the files and snapshots
             that have lost data. Exits with status 3 if too few holders accepted some chunks, or if no replica
@@ -20,8 +20,8 @@ enum HealCommand {
                                   with that data, its replicas count again
 
             Examples:
-              quloud heal
-              quloud heal --json
+              quloud repair
+              quloud repair --json
             """
     ) { arguments throws(UsageError) in
         let request = HealRequest(acceptsLosses: arguments.flag("accept-losses"))

@@ -43,7 +43,7 @@ enum ConfigCommand: Command {
             Examples:
               quloud config set holder.capacity 500 GB
               quloud config set limits.up "08:00-18:00 2 Mbit/s" "20 Mbit/s"
-              quloud config get owner.quorum
+              quloud config get owner.replicas
               quloud config check
             """
     ) { arguments throws(UsageError) in
@@ -91,7 +91,8 @@ enum ConfigCommand: Command {
         let configuration = try session.existingNode().configuration
         guard let name else {
             let all = ConfigurationKey.all.map { SettingReport($0, in: configuration) }
-            return session.output.list(all, text: all.map { "\($0.key) = \($0.toml)" }.joined(separator: "\n"))
+            let lines = zip(ConfigurationKey.all, all).map { "\($0.shown.path) = \($1.toml)" }
+            return session.output.list(all, text: lines.joined(separator: "\n"))
         }
         let setting = SettingReport(try ConfigurationKey.find(name, among: ConfigurationKey.all), in: configuration)
         session.output.result(setting, text: setting.values.joined(separator: "\n"))
@@ -107,11 +108,11 @@ enum ConfigCommand: Command {
             for (key, toml) in changes { try edit.set(key, to: toml) }
         }
         for (key, _) in changes {
-            if session.environment[key.environmentName] != nil {
-                session.output.warning("\(key.environmentName) is set, and overrides the file")
+            if let variable = key.variable(in: session.environment) {
+                session.output.warning("\(variable) is set, and overrides the file")
             }
             let setting = SettingReport(key, in: edited.configuration)
-            try session.conclude(setting, text: "\(setting.key) = \(setting.toml); \(edited.effect)", nil)
+            try session.conclude(setting, text: "\(key.shown.path) = \(setting.toml); \(edited.effect)", nil)
         }
     }
 

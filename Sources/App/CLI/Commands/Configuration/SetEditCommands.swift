@@ -178,7 +178,9 @@ extension Session {
         if !set.excludes.isEmpty { facts.add("excludes", set.excludes.joined(separator: ", ")) }
         facts.add(
             "schedule", set.schedule.map(Self.explained) ?? "manual; run `quloud backup \(Wording.argument(name))`")
-        for (key, value) in set.options.sorted(by: { $0.key < $1.key }) { facts.add(key, value) }
+        for key in ConfigurationKey.backupKeys.sorted(by: { $0.shown.name < $1.shown.name }) {
+            if let value = set.options[key.name] { facts.add(key.shown.name, value) }
+        }
         facts.add("keep", set.keep ?? "all snapshots")
         try conclude(set, text: "\(verb) the backup set \(name); \(edited.effect)\n\(facts.text)", nil)
     }

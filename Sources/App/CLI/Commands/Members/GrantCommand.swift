@@ -4,7 +4,7 @@ import QuloudPresentation
 import QuloudServices
 import QuloudSystem
 
-/// `quloud grant`: how much of this node's disk a friend may fill.
+/// `quloud quota`: how much of this node's disk a friend may fill.
 struct GrantCommand: Command {
     var friend: String
     /// nil: what everybody gets.
@@ -15,14 +15,14 @@ struct GrantCommand: Command {
     var doubt: String?
 
     static let definition = CommandDefinition(
-        name: "grant", summary: "set a member's storage quota on this node",
+        name: "quota", summary: "set a member's storage quota on this node",
         options: [Option("shrink-by", value: "TIME")],
         help: """
-            Usage: quloud grant NAME SIZE [--shrink-by TIME]
-                   quloud grant NAME usual
+            Usage: quloud quota NAME SIZE [--shrink-by TIME]
+                   quloud quota NAME usual
 
             Sets how much data the running node stores for the member NAME. "usual" resets the member to the
-            default quota, [holder] grant. A member that is over its quota keeps what it has stored here and
+            default quota, [holder] quota. A member that is over its quota keeps what it has stored here and
             uploads new data to other holders.
 
             Options:
@@ -30,9 +30,9 @@ struct GrantCommand: Command {
                                   deleted here once other holders have it
 
             Examples:
-              quloud grant garden 200 GB
-              quloud grant garden 50GiB --shrink-by 30d
-              quloud grant garden usual
+              quloud quota garden 200 GB
+              quloud quota garden 50GiB --shrink-by 30d
+              quloud quota garden usual
             """
     ) { arguments throws(UsageError) in
         let name = try arguments.next("NAME")

@@ -47,7 +47,7 @@ struct ManualPage: Sendable, Equatable {
         roff.item("QULOUD_CONFIG", "The configuration file to use if --config is not given.")
         roff.item(
             "QULOUD_SECTION_KEY",
-            "Overrides a configuration key. For example, QULOUD_OWNER_QUORUM overrides quorum in [owner].")
+            "Overrides a configuration key. For example, QULOUD_OWNER_REPLICAS overrides replicas in [owner].")
         roff.section("Files")
         roff.item("/etc/quloud/node.toml, ~/.config/quloud/node.toml", "The configuration file; see quloud-config(5).")
         roff.item(
@@ -62,15 +62,15 @@ struct ManualPage: Sendable, Equatable {
         var roff = page("quloud-config", 5, "configuration file of a Quloud node")
         roff.section("Description")
         roff.paragraph(ConfigurationTemplate.introduction)
-        for section in ConfigurationKey.sections {
+        for section in ConfigurationKey.shownSections {
             roff.section("[\(section.name)]")
             roff.paragraph(section.documentation)
-            for key in ConfigurationKey.all where key.section == section.name { add(key, to: &roff) }
+            for key in section.keys { add(key, to: &roff) }
         }
         for list in ConfigurationList.all {
             roff.section("[[\(list.section)]]")
             roff.paragraph(list.documentation)
-            for key in list.keys { add(key, to: &roff) }
+            for key in list.keys { add(key.shown, to: &roff) }
         }
         roff.section("See also")
         roff.paragraph("quloud(1), quloud-reload(1)")
