@@ -29,6 +29,7 @@ import Testing
         let key = try await open().setPassword(Self.password)
         let stored = String(decoding: disk.bytes.withLock { $0 }, as: UTF8.self)
         #expect(!stored.contains(key) && !stored.contains("lait"))
+        #expect(stored.contains(#""passes":3"#) && stored.contains(#""memoryBytes":67108864"#))
         #expect(open().hasSession(key))
         try await open().check("cafe\u{301} au lait, noir", for: .signIn)
         await #expect(throws: Refusal.wrongPassword) { try await open().check("cafe au lait, noir", for: .signIn) }
