@@ -169,8 +169,8 @@ import Testing
         ("status -q -v", "--quiet and --verbose cannot be combined", "use only one of them"),
         ("status now", "status: unexpected argument \"now\"", "run `quloud help status` for usage"),
         ("ls latest a b", "ls: unexpected argument \"b\"", "run `quloud help ls` for usage"),
-        ("init --quorum 9", "--quorum: 9 is out of range; use 1 to 8", "run `quloud help init` for usage"),
-        ("init --quorum three", "--quorum: \"three\" is not a whole number", "run `quloud help init` for usage"),
+        ("init --quorum 9", "--replicas: 9 is out of range; use 1 to 8", "run `quloud help init` for usage"),
+        ("init --quorum three", "--replicas: \"three\" is not a whole number", "run `quloud help init` for usage"),
         (
             "init --broker nas",
             "--broker: \"nas\" is neither \"embedded\" nor a URL; use a value such as \"nats://nas.example:4222\"",

@@ -36,7 +36,7 @@ import Testing
     @Test func whatIsWrongStandsFirstWithWhatToDo() {
         let lines = dashboard { $0.chunksWithoutReplica = 3 }.lines(width: 80, height: 24)
         #expect(lines[0] == .init(.loss, "some data has no replica left (3 chunks)"))
-        #expect(lines[2].text.hasPrefix("  run `quloud heal` to upload it again"))
+        #expect(lines[2].text.hasPrefix("  run `quloud repair` to upload it again"))
     }
 
     @Test(arguments: [(80, 24), (40, 10), (20, 50), (7, 3), (1, 1), (0, 0), (200, 5)])

@@ -23,7 +23,7 @@ import Testing
             below.shortfall?.messages == [
                 "2 of 3 replicas stored; no other holder could store more (1,412 chunks affected)"
             ])
-        #expect(below.shortfall?.hint?.hasSuffix("run `quloud config set quorum 2`") == true)
+        #expect(below.shortfall?.hint?.hasSuffix("run `quloud config set replicas 2`") == true)
         let old = with(below) {
             $0.fewestReplicas = 3
             $0.chunksBelowQuorum = 1
@@ -71,7 +71,7 @@ import Testing
         #expect(with(Samples.audit) { $0.silent = [Samples.silent] }.loss?.kind == .partly)
         #expect(with(Samples.audit) { $0.silent = [with(Samples.silent) { $0.givenUp = 1 }] }.loss != nil)
         let loss = with(Samples.audit) { $0.lost = [Samples.replica("gone")] }.loss
-        #expect(loss == Failure(.loss, "1 replica is lost", hint: "run `quloud heal` to replace it"))
+        #expect(loss == Failure(.loss, "1 replica is lost", hint: "run `quloud repair` to replace it"))
     }
 
     @Test func whatCannotBeHealedIsPartlyDone() {

@@ -142,7 +142,7 @@ def play(network):
     names = "hub", "garden", "attic", "cellar"
     everybody = [Machine(network, name, f"10.77.0.{number}") for number, name in enumerate(names, 1)]
     hub, *friends = everybody
-    words = words_in(hub.does("quloud init --listen 0.0.0.0:4222 --quorum 1"))
+    words = words_in(hub.does("quloud init --listen 0.0.0.0:4222 --replicas 1"))
     hub.runs_node()
     check(True, "the first machine has 24 words, and runs the broker")
     words_of_garden = friends_join(hub, *friends)
@@ -169,7 +169,7 @@ def friends_join(hub, garden, attic, cellar):
     garden.runs_node()
     check(True, "garden joined with a code alone")
     code = hub.invites("attic")[2]
-    attic.does("quloud join hub.example 7-river-ladder --quorum 1", {"7-river-ladder": code})
+    attic.does("quloud join hub.example 7-river-ladder --replicas 1", {"7-river-ladder": code})
     attic.runs_node()
     check(True, "attic joined with address and code")
     address, ticket = hub.invites("cellar", "quloud invite garden --ticket").groups()

@@ -63,7 +63,7 @@ extension ConfigurationKey {
         ),
         .number(
             backup, "quorum", \.backup.quorum, in: 0...8,
-            "The set's replication factor, up to 8. It applies only if it is higher than [owner] quorum."
+            "The set's replication factor, up to 8. It applies only if it is higher than [owner] replicas."
         ),
         .text(
             backup, "pieces", \.backup.pieces,

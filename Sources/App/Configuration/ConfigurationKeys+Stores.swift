@@ -40,7 +40,7 @@ extension ConfigurationKey {
             "A file with the bucket's \"aws_access_key_id\" and \"aws_secret_access_key\". Mode 0600."),
         .flag(
             store, "counts", \.store.counts,
-            "Whether the bucket's replica counts towards [owner] quorum, so that holders get one replica fewer."),
+            "Whether the bucket's replica counts towards [owner] replicas, so that holders get one replica fewer."),
         .number(
             store, "sample_percent", \.store.samplePercent, in: 0...100,
             "The share of a bucket that checks may download in a month."),

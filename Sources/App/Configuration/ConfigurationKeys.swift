@@ -89,7 +89,7 @@ extension ConfigurationKey {
         .bytes(
             "holder", "grant", \.holder.grant, in: 0...1 << 60,
             """
-            The default quota for each member. `quloud grant` sets individual quotas. 0 means no limit other than \
+            The default quota for each member. `quloud quota` sets individual quotas. 0 means no limit other than \
             capacity.
             """
         ),
@@ -160,7 +160,7 @@ extension ConfigurationKey {
             Erasure coding for new data. "4 of 8" splits each chunk into pieces for 8 holders, any 4 of which can \
             rebuild it. That uses twice the data's size, and survives more lost holders than three full replicas do. \
             `quloud plan` compares the options. "1 of 3" stores three replicas that all differ, so that a holder \
-            cannot pass audits with another holder's replica. If empty, the node stores full replicas; see quorum.
+            cannot pass audits with another holder's replica. If empty, the node stores full replicas; see replicas.
             """,
             check: ConfigurationCheck.pieces),
         .duration(

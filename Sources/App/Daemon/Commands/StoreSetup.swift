@@ -80,7 +80,7 @@ package struct StoreSetup: Sendable {
             await indexes.keep(Set(configuration.stores.compactMap(\.ownStore?.id)))
             throw Failure(
                 .usage, "the bucket node also stores other members' data, which they would lose",
-                hint: "start it, and have them move out with `quloud-bucket grant MEMBER 0`")
+                hint: "start it, and have them move out with `quloud-bucket quota MEMBER 0`")
         }
         var prepared = Prepared(store: store, sealedBytes: key.sealedBytes)
         prepared.store.id = key.id

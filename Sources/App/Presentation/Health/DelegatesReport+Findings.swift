@@ -80,7 +80,7 @@ extension HeldTokenReport {
             return Finding(
                 .attention, .delegateStuck, of: node,
                 "this node has no room for the list of \(SafeText.line(name))'s chunks, so it cannot repair them all",
-                hint: "raise the quota with `quloud grant`, or run `quloud delegate decline \(Wording.argument(name))`")
+                hint: "raise the quota with `quloud quota`, or run `quloud delegate decline \(Wording.argument(name))`")
         }
         guard state == .active, isOwnerAway else { return nil }
         var problems = refusals.map { "\(SafeText.line($0.holder)) refuses (\($0.reason))" }

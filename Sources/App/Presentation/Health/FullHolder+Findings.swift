@@ -16,7 +16,7 @@ extension [FullHolder] {
                 "\(name) is \(holder.isFull ? "full" : "almost full"): it has \(left) left for this node",
                 hint: name.hasPrefix(Strangers.namePrefix)
                     ? "a stranger cannot be asked for more; add an own store, or back up less"
-                    : "ask its administrator to raise your quota with `quloud grant`, add a holder, "
+                    : "ask its administrator to raise your quota with `quloud quota`, add a holder, "
                         + "or \(freeing)")
         }
     }

@@ -28,7 +28,7 @@ extension HeldMember {
                     "\(Wording.argument(handle)) has used up its quota: \(HumanText.bytes(Int(storedBytes))) of "
                         + HumanText.bytes(Int(grantBytes)),
                     hint:
-                        "raise it with `quloud grant \(Wording.argument(handle)) SIZE`, or run `quloud holdings unlock \(Wording.argument(handle))` "
+                        "raise it with `quloud quota \(Wording.argument(handle)) SIZE`, or run `quloud holdings unlock \(Wording.argument(handle))` "
                         + "to let that node delete data early"))
         }
         return findings

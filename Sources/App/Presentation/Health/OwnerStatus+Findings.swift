@@ -122,7 +122,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .attention, .logsStuck, SafeText.line(logProblem),
-                    hint: "check that the holders are online, then run `quloud heal`; "
+                    hint: "check that the holders are online, then run `quloud repair`; "
                         + "`quloud log list` shows how many events are waiting"))
         }
         if let brokerProblem {
@@ -170,7 +170,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .loss, .chunksLost, lossText,
-                    hint: "run `quloud heal` to upload it again from the original files; "
+                    hint: "run `quloud repair` to upload it again from the original files; "
                         + "the command lists any files that it cannot repair"))
         }
         if unlearntSnapshots > 0 {
@@ -179,14 +179,14 @@ extension OwnerStatus {
                     .attention, .snapshotsUnlearnt,
                     "\(HumanText.count(unlearntSnapshots, "snapshot")) cannot be audited or repaired: no holder has "
                         + "returned \(unlearntSnapshots == 1 ? "its manifest" : "their manifests") since the recovery",
-                    hint: "start all holders, then run `quloud heal`"))
+                    hint: "start all holders, then run `quloud repair`"))
         }
         if chunksBelowQuorum > 0 {
             findings.append(
                 Finding(
                     isShortageBrief ? .note : .attention, .chunksBelowQuorum, shortageText,
                     hint: "the running node uploads more replicas once enough holders are online and have space; "
-                        + "run `quloud heal` to try now"))
+                        + "run `quloud repair` to try now"))
         }
         if endedLeases > 0 {
             findings.append(
@@ -327,7 +327,7 @@ extension OwnerStatus {
                 .loss, .drillFailed, of: lost.path.text,
                 "\(lost.path) could not be restored in the drill \(time.words(lost.at)): "
                     + SafeText.line(lost.problem),
-                hint: "start all holders, run `quloud audit` and `quloud heal`, then `quloud database drill` again")
+                hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud database drill` again")
         }
     }
 
@@ -347,7 +347,7 @@ extension OwnerStatus {
                 .loss, .drillFailed, of: drill.set,
                 "\(HumanText.count(drill.failed, "file"))\(of) could not be restored in the drill "
                     + time.words(drill.finishedAt),
-                hint: "start all holders, run `quloud audit` and `quloud heal`, then `quloud drill` again")
+                hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud drill` again")
         }
     }
 

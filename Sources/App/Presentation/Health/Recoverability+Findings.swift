@@ -40,7 +40,7 @@ extension Recoverability {
         let canBeFixed = exposed.contains(where: \.needsOffSiteCopies)
         let remedy =
             canBeFixed
-            ? "run `quloud heal` to copy it off site"
+            ? "run `quloud repair` to copy it off site"
             : site.isEmpty
                 ? "add a bucket or a member, or unplug a disk that is marked --off-site and keep it elsewhere"
                 : "add a holder at another site"
@@ -98,7 +98,7 @@ extension Recoverability.Item {
             // Lost chunks have a finding of their own until the owner accepts the loss. The newest backup stays broken.
             return Finding(
                 .attention, .notRestorable, of: name, "the latest backup of \(title) cannot be fully recovered",
-                hint: "back it up again, or run `quloud heal`; \(list)")
+                hint: "back it up again, or run `quloud repair`; \(list)")
         }
         let what = isRestorable ? "could not be recovered if this machine were lost" : "cannot be restored right now"
         guard spareHolders < 0 else {
@@ -111,7 +111,8 @@ extension Recoverability.Item {
                     + "until then, keep a copy of the bucket node's keys elsewhere; \(list)")
         }
         guard storedSpareHolders >= 0 else {
-            return Finding(.attention, .notRestorable, of: name, "\(title) \(what)", hint: "run `quloud heal`; \(list)")
+            return Finding(
+                .attention, .notRestorable, of: name, "\(title) \(what)", hint: "run `quloud repair`; \(list)")
         }
         return outage.finding(of: name, "\(title) \(what)")
     }
@@ -122,7 +123,7 @@ extension Recoverability.Item {
             .attention, .redundancyWeak, of: name,
             "\(title) can survive the loss of \(HumanText.count(storedSpareHolders, "holder")), "
                 + "but its settings ask for \(wantedSpareHolders)",
-            hint: "run `quloud heal`; if that does not help, the data was erasure-coded with earlier settings: "
+            hint: "run `quloud repair`; if that does not help, the data was erasure-coded with earlier settings: "
                 + "run `quloud convert` to upload it again")
     }
 }

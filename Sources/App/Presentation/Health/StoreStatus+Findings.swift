@@ -26,7 +26,7 @@ extension StoreStatus {
                 isOverdue(time) && state == .unchecked ? .attention : .note, .ownStoreBehind,
                 "store \(name) is behind\(lack), and \(since)",
                 (state == .unchecked && bucket == nil ? "plug it in, if it is away; " : "")
-                    + "the running node brings it up to date; `quloud heal` does it now")
+                    + "the running node brings it up to date; `quloud repair` does it now")
         } else if isCurrent, lackingChunks > 0 {
             add(
                 .note, .ownStoreBehind, "some snapshots cannot be restored from store \(name) alone\(lack)",

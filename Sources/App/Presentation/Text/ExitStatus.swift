@@ -49,7 +49,7 @@ extension Failure.Kind {
             "some files could not be read or were not restored exactly, data has fewer replicas than required, or a "
                 + "holder gave no proof; run `quloud status`"
         case .loss:
-            "reported by audit, status, doctor, drill and scrub; run `quloud heal`, or wait for the running node "
+            "reported by audit, status, doctor, drill and scrub; run `quloud repair`, or wait for the running node "
                 + "to repair the loss"
         case .notFound:
             "the node is not set up (run `quloud init`), a snapshot does not exist (see `quloud snapshots`), or the "

@@ -48,7 +48,7 @@ extension StateDirectory {
     fileprivate var grants: StateFile<[NodeID: Grant]> {
         let remedy =
             "members cannot store more until you put back an undamaged copy, or delete it and grants.sum and set "
-            + "each quota again with `quloud grant NAME SIZE`"
+            + "each quota again with `quloud quota NAME SIZE`"
         var file = StateFile<[NodeID: Grant]>(lines: "grants", in: self, remedy: remedy) { fields in
             let numbers = fields.dropFirst().compactMap { Int64($0) }
             guard (2...3).contains(fields.count), numbers.count == fields.count - 1, numbers[0] >= 0,

@@ -48,7 +48,7 @@ package enum TicketRule {
         case leaving = "leaving"
         case crowded = "held for too many"
         case full = "no room"
-        case granted = "beyond the member's grant"
+        case granted = "beyond the member's quota"
 
         var isOfSpace: Bool { self == .full || self == .granted }
     }

@@ -36,7 +36,7 @@ struct AuditCommand: Command {
 
             Makes holders prove that they still have every byte of your data, and records the results. If a
             replica is lost, the command names the chunk, the holder and the reason, and exits with status 4.
-            Run `quloud heal` to replace lost replicas. `quloud check` is the same command.
+            Run `quloud repair` to replace lost replicas. `quloud check` is the same command.
 
             Most replicas are checked by aggregate proof, which needs no local data. While the broker is
             unreachable, only holders with a direct link are checked; if any is left out, the exit status is 3.

@@ -14,7 +14,7 @@ struct ConvertCommand: Command {
             Usage: quloud convert [VAULT] [--yes]
 
             Shows the traffic and space needed to store the snapshots of VAULT (default: "default") with the
-            current `quorum` and `pieces` settings. With --yes, it then gives the vault new keys and uploads
+            current `replicas` and `pieces` settings. With --yes, it then gives the vault new keys and uploads
             the data again. Snapshots stay restorable meanwhile, and the node resumes after an interruption.
             Afterwards, run `quloud prune` to release the old chunks.
 

@@ -17,7 +17,7 @@ struct JoinCommand: Command {
     static let definition = CommandDefinition(
         name: "join", summary: "join a network with an invite code or a link",
         options: [
-            Option("data-dir", value: "DIR"), Option("quorum", value: "N", alias: "replicas"), Option("no-owner"),
+            Option("data-dir", value: "DIR"), Option("replicas", value: "N", alias: "quorum"), Option("no-owner"),
             Option("no-holder"), Option("map-ports"), Option("force"),
             Option("recover"), Option("pseudonymous"), Option("strangers"), Option("words-file", value: "FILE"),
         ],
@@ -41,8 +41,8 @@ struct JoinCommand: Command {
 
             Options for a new node:
               --data-dir DIR      folder for keys, databases and the data stored for members
-              --quorum N          number of replicas of your data, each on a different holder, 1 to 8
-                                  (default: 3; alias: --replicas)
+              --replicas N        number of replicas of your data, each on a different holder, 1 to 8
+                                  (default: 3)
               --no-owner          do not back up this machine
               --no-holder         do not store data for members
               --pseudonymous      with a LINK: only back up, and refuse all that could tie this node to a name
@@ -54,14 +54,14 @@ struct JoinCommand: Command {
             Examples:
               quloud join 7-river-ladder
               quloud join hub.example 7-river-ladder
-              quloud join 192.168.1.20:4222 7 river ladder --quorum 1
+              quloud join 192.168.1.20:4222 7 river ladder --replicas 1
               quloud join hub.example 8-copper-arctic --recover
             """
     ) { arguments throws(UsageError) in
         let ticket = try ticket(&arguments)
         let node = InitCommand(
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),
-            quorum: try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) },
+            quorum: try arguments.setting("replicas", for: "owner.quorum").flatMap { Int($0) },
             owner: !arguments.flag("no-owner"), holder: !arguments.flag("no-holder"),
             mapsPorts: arguments.flag("map-ports"))
         guard node.owner || node.holder else {

@@ -27,7 +27,7 @@ struct InitCommand: Command {
         add("links.map_ports", mapsPorts ? "true" : nil, "--map-ports")
         add("holder.enabled", holder ? nil : "false", "--no-holder")
         add("owner.enabled", owner ? nil : "false", "--no-owner")
-        add("owner.quorum", quorum.map(String.init), "--quorum")
+        add("owner.quorum", quorum.map(String.init), "--replicas")
         return overrides + login.overrides
     }
 
@@ -35,7 +35,7 @@ struct InitCommand: Command {
         name: "init", summary: "create the keys and configuration for a new node",
         options: [
             Option("data-dir", value: "DIR"), Option("broker", value: "ADDRESS"),
-            Option("quorum", value: "N", alias: "replicas"),
+            Option("replicas", value: "N", alias: "quorum"),
             Option("listen", value: "ADDRESS"), Option("no-owner"), Option("no-holder"), Option("force"),
             Option("map-ports"),
         ] + BrokerLogin.options,
@@ -55,8 +55,8 @@ struct InitCommand: Command {
               --listen ADDRESS    address that the embedded broker listens on (default: 127.0.0.1:0)
               --map-ports         ask the router (UPnP) to forward the broker's port and the link port to this
                                   machine, which opens them to the internet
-              --quorum N          number of replicas of your data, each on a different holder, 1 to 8
-                                  (default: 3; alias: --replicas)
+              --replicas N        number of replicas of your data, each on a different holder, 1 to 8
+                                  (default: 3)
               --no-owner          do not back up this machine
               --no-holder         do not store data for members
               --force             overwrite an existing configuration file. Existing keys are never replaced
@@ -67,7 +67,7 @@ struct InitCommand: Command {
               quloud init --no-owner --config /etc/quloud/node.toml
             """
     ) { arguments throws(UsageError) in
-        let quorum = try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) }
+        let quorum = try arguments.setting("replicas", for: "owner.quorum").flatMap { Int($0) }
         let command = InitCommand(
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),
             broker: try arguments.setting("broker", for: "fabric.broker"), login: try BrokerLogin(arguments),

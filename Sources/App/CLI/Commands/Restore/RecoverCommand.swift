@@ -48,7 +48,7 @@ struct RecoverCommand: Command {
         let given = [
             ("node.data_dir", dataDirectory, "--data-dir"), ("fabric.broker", broker, "--broker"),
             ("broker.listen", listen, "--listen"),
-            ("owner.quorum", quorum.map(String.init), "--quorum"),
+            ("owner.quorum", quorum.map(String.init), "--replicas"),
             ("owner.read_only", isReadOnly ? "true" : nil, "--read-only"),
             ("strangers.store", withStrangers ? "true" : nil, "--strangers"),
         ]
@@ -61,7 +61,7 @@ struct RecoverCommand: Command {
         name: "recover", summary: "rebuild a lost node from its recovery phrase",
         options: [
             Option("words-file", value: "FILE"), Option("broker", value: "ADDRESS"), Option("data-dir", value: "DIR"),
-            Option("listen", value: "ADDRESS"), Option("quorum", value: "N", alias: "replicas"), Option("without-list"),
+            Option("listen", value: "ADDRESS"), Option("replicas", value: "N", alias: "quorum"), Option("without-list"),
             Option("with-forgotten"), Option("strangers"),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
@@ -94,8 +94,7 @@ struct RecoverCommand: Command {
                                   read the node's original recovery phrase from FILE. Needed with --listen
                                   if `quloud key rotate --root` warned you to keep that phrase
               --data-dir DIR      where to store the keys and the catalog (default: as configured)
-              --quorum N          number of holders that store each chunk (default: as before)
-                                  (alias: --replicas)
+              --replicas N        number of holders that store each chunk (default: as before)
               --first PATH        restore PATH before rebuilding the rest of the catalog
               --to DIR            target folder for --first
               --wait DURATION     wait this long for offline holders, for example 10m
@@ -131,7 +130,7 @@ struct RecoverCommand: Command {
             words: Words(file: arguments.value("words-file")),
             dataDirectory: try arguments.setting("data-dir", for: "node.data_dir"),
             broker: try Self.broker(in: arguments),
-            quorum: try arguments.setting("quorum", for: "owner.quorum").flatMap { Int($0) },
+            quorum: try arguments.setting("replicas", for: "owner.quorum").flatMap { Int($0) },
             withoutList: arguments.flag("without-list"), withForgotten: arguments.flag("with-forgotten"),
             login: try BrokerLogin(arguments))
         command.listen = try arguments.setting("listen", for: "broker.listen")

@@ -120,7 +120,7 @@ struct AddStoreCommand: Command {
             lines.append(
                 "the bucket node is no longer needed; remove it from the network with `quloud friends remove NAME`")
         } else if prepared.sealedBytes > 0, !isKnown {
-            lines.append("the running node copies your existing backups there; `quloud heal` does it now")
+            lines.append("the running node copies your existing backups there; `quloud repair` does it now")
         } else if configuration.backups.isEmpty, !isKnown {
             lines.append("next, run `quloud sets add NAME FOLDER` or `quloud backup FOLDER`")
         }
@@ -146,7 +146,7 @@ struct RemoveStoreCommand: Command {
             throw Failure(
                 .usage,
                 "store \(name) has the only replica of \(Wording.bytes(sole)) of older snapshots; nothing was changed",
-                hint: "plug it in together with another store and run `quloud heal`, or add --force")
+                hint: "plug it in together with another store and run `quloud repair`, or add --force")
         }
         try await session.removeStore(name)
         StoreChoice.forgetCredentials(of: store, in: configuration)

@@ -54,7 +54,7 @@ extension AuditReport {
         if let thin = stores.first(where: { $0.state == .attached && $0.lackingChunks > 0 && !$0.isCurrent }) {
             return Failure(
                 .partly, "store \(thin.name) lacks \(HumanText.count(thin.lackingChunks, "chunk"))",
-                hint: "run `quloud heal` to write them")
+                hint: "run `quloud repair` to write them")
         }
         guard challenged == 0, !stores.contains(where: { $0.state == .attached }) else { return nil }
         return Failure(.partly, "nothing was checked", hint: "plug in and mount a disk")
@@ -81,12 +81,12 @@ extension AuditReport {
         if lostCount > 0 {
             return Failure(
                 .loss, "\(HumanText.count(lostCount, "replica is", "replicas are")) lost",
-                hint: "\(wait)run `quloud heal` to replace \(lostCount == 1 ? "it" : "them")")
+                hint: "\(wait)run `quloud repair` to replace \(lostCount == 1 ? "it" : "them")")
         }
         if let chunksWithoutReplica, chunksWithoutReplica > 0 {
             return Failure(
                 .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no replica left",
-                hint: "\(wait)run `quloud heal` to upload them again from this machine")
+                hint: "\(wait)run `quloud repair` to upload them again from this machine")
         }
         if !unaskedHolders.isEmpty {
             let peers = HumanText.count(unaskedHolders.count, "holder was", "holders were")

@@ -21,6 +21,6 @@ extension CardReport {
         return "\(HumanText.count(chunks, "chunk")), from an audit token written \(time.relative(issuedAt))\n"
             + table.text + unasked
             + (losses == 0
-                ? "" : "ask the owner to run `quloud audit` and `quloud heal` to replace the lost replicas\n")
+                ? "" : "ask the owner to run `quloud audit` and `quloud repair` to replace the lost replicas\n")
     }
 }

@@ -18,7 +18,8 @@ extension [DrillReport] {
         guard !failed.isEmpty else { return flatMap { $0.shrunk ?? [] }.shortfall ?? differences ?? idleness }
         return Failure(
             .loss, failed.prefix(20).map { "the drill failed: \(SafeText.line($0.text))" },
-            hint: "see the warnings for the cause; bring all holders online, then run `quloud audit` and `quloud heal`")
+            hint:
+                "see the warnings for the cause; bring all holders online, then run `quloud audit` and `quloud repair`")
     }
 
     private var differences: Failure? {

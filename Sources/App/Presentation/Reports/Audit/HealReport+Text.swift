@@ -78,7 +78,7 @@ extension HealReport {
             hint: isLoss
                 ? "bring all holders online and try again; if you still have the files, run `quloud backup` to store "
                     + "them again, which also repairs their snapshots; if they are gone for good, run "
-                    + "`quloud heal --accept-losses`"
+                    + "`quloud repair --accept-losses`"
                 : "add a holder with free space, or bring one back online, and the running node will upload the rest")
     }
 }

@@ -117,7 +117,7 @@ extension AcceptReport {
 extension DeclareLostReport {
     package var text: String {
         "declared \(SafeText.line(name)) lost, with \(HumanText.count(copies, "replica")) of your chunks. "
-            + "The running node will replace them, or run `quloud heal` to do it now. "
+            + "The running node will replace them, or run `quloud repair` to do it now. "
             + "If the holder returns, its replicas count again"
     }
 }

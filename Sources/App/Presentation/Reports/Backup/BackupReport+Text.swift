@@ -106,7 +106,8 @@ extension BackupReport {
     /// Why the snapshot has less redundancy than wanted, and what to do about it.
     private var unprotected: (message: String, hint: String) {
         let offline = offlineHolders ?? []
-        let repair = "run `quloud heal` or leave the node running to upload the rest; `quloud status` lists the holders"
+        let repair =
+            "run `quloud repair` or leave the node running to upload the rest; `quloud status` lists the holders"
         if isAlone == true {
             return ("no store has all of the snapshot", "run `quloud stores` to see what to do")
         }
@@ -172,7 +173,7 @@ extension BackupReport {
         let alternative =
             isInPieces
             ? "or run `quloud plan` to find a `pieces` setting that fits your holders"
-            : "or, if \(enough) enough, run `quloud config set quorum \(fewestReplicas)`"
+            : "or, if \(enough) enough, run `quloud config set replicas \(fewestReplicas)`"
         return (message, "\(state)add a holder with free space, \(upload); \(alternative)")
     }
 }

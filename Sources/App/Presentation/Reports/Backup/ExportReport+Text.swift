@@ -6,7 +6,7 @@ extension ExportReport {
         guard chunks > 0 else {
             return missing > 0
                 ? "nothing was written to the disk"
-                : "nothing to export: every chunk has enough replicas; raise [owner] quorum for one more"
+                : "nothing to export: every chunk has enough replicas; raise [owner] replicas for one more"
         }
         var lines = ["the disk holds \(HumanText.count(chunks, "chunk", "chunks")) (\(HumanText.bytes(Int(bytes))))"]
         if chunksBelowQuorum > 0 {
@@ -22,7 +22,7 @@ extension ExportReport {
         guard missing == 0 else {
             return Failure(
                 .partly, "\(HumanText.count(missing, "chunk", "chunks")) could not be written to the disk",
-                hint: "free some space on the disk and export again; `quloud heal` lists files with no replica left")
+                hint: "free some space on the disk and export again; `quloud repair` lists files with no replica left")
         }
         return backups.first { $0.problems > 0 || $0.commands.contains(where: \.hasFailed) }?.shortfall
     }

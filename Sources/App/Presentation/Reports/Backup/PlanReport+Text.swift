@@ -32,7 +32,7 @@ extension PlanReport {
         guard !isCurrent(best) else {
             return "Keep the current setting: cheaper options are less safe, or leave no spare holder for a repair."
         }
-        let copies = "quorum = \(best.copies ?? quorum)" + (current == nil ? "" : " and pieces = \"none\"")
+        let copies = "replicas = \(best.copies ?? quorum)" + (current == nil ? "" : " and pieces = \"none\"")
         let setting = best.pieces.map { "pieces = \"\($0)\"" } ?? copies
         return "The cheapest option as safe as full replicas is [owner] \(setting). It applies to later backups."
     }

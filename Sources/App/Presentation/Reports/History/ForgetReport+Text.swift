@@ -35,7 +35,7 @@ extension UndeleteReport {
         return Failure(
             .loss,
             "the snapshot is incomplete: holders have already deleted \(HumanText.count(missingChunks, "chunk"))",
-            hint: "run `quloud heal` to upload the data again from unchanged local files; "
+            hint: "run `quloud repair` to upload the data again from unchanged local files; "
                 + "a restore lists the affected files")
     }
 }

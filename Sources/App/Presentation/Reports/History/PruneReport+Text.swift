@@ -28,7 +28,7 @@ extension PruneReport {
         }
         let span = HumanText.duration(Duration(reported: guardSeconds))
         return guardSeconds > 0
-            ? "holders keep pruned data until its deletion lock of \(span) ends ([owner] guard), then for some days "
+            ? "holders keep pruned data until its deletion lock of \(span) ends ([owner] deletion_lock), then for some days "
                 + "in their trash; until then no space is freed, and `quloud undelete` still works\nto free the space "
                 + "now, ask the holder to run `quloud holdings unlock NAME`, then run `quloud prune --unfinished`"
             : "offline holders will release their replicas when they are back online"

@@ -40,6 +40,7 @@ extension RotateReport {
         guard missingChunks > 0 else { return nil }
         return Failure(
             .loss, "\(HumanText.count(missingChunks, "chunk")) could not be re-encrypted: no holder returned a replica",
-            hint: "bring offline holders back online and run the command again; `quloud heal` lists the affected files")
+            hint:
+                "bring offline holders back online and run the command again; `quloud repair` lists the affected files")
     }
 }

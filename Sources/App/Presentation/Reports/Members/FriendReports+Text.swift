@@ -106,6 +106,6 @@ extension FriendReport {
         guard let copiesGivenUp, copiesGivenUp > 0 else { return "removed \(friend); it can no longer log in" }
         return "removed \(friend); it can no longer log in. "
             + "It stored \(HumanText.count(copiesGivenUp, "replica")) of your chunks: "
-            + "the running node will replace them, or run `quloud heal` to do it now"
+            + "the running node will replace them, or run `quloud repair` to do it now"
     }
 }

@@ -48,7 +48,7 @@ extension RecoverReport {
                 .partly,
                 "no holder returned the manifest of \(HumanText.count(unlearntSnapshots, "snapshot")): those files "
                     + "cannot be restored, audited or repaired yet",
-                hint: "bring all holders online, then start the daemon or run `quloud heal` to fetch the manifests")
+                hint: "bring all holders online, then start the daemon or run `quloud repair` to fetch the manifests")
         }
         if let firstProblem {
             return Failure(
@@ -74,12 +74,12 @@ extension RecoverReport {
             return Failure(
                 .partly,
                 "\(HumanText.count(missingChunks, "chunk")) could not be found in the stores or on the holders at hand",
-                hint: "plug in your other disks or start your holders, then run `quloud heal`; "
+                hint: "plug in your other disks or start your holders, then run `quloud repair`; "
                     + "`quloud status` shows what can be restored")
         }
         return Failure(
             .partly, "\(HumanText.count(missingChunks, "chunk is", "chunks are")) not on any holder that answered",
-            hint: "when more holders are online, run `quloud audit` and `quloud heal`; "
+            hint: "when more holders are online, run `quloud audit` and `quloud repair`; "
                 + "`quloud status` shows what can be restored")
     }
 }

@@ -51,8 +51,8 @@ extension CatalogError: ExplainedError {
         case .damaged:
             Failure(
                 .failed, description,
-                hint: "move owner.key and catalog.sqlite* out of the data directory, then run `quloud recover` "
-                    + "with your recovery phrase; nothing was changed")
+                hint: "stop the node and run `quloud recover` with your recovery phrase: it moves the damaged "
+                    + "catalog aside, and rebuilds it; nothing was changed")
         case .foreign: .foreignDatabase(description)
         case .newerFormat: .newerDatabase(description)
         case .locked: .lockedDatabase(description)

@@ -17,7 +17,7 @@ package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
         }
         return Failure(
             .partly, "cannot write to store \(name): \(reason)",
-            hint: "check it; the node keeps trying, and `quloud heal` tries now")
+            hint: "check it; the node keeps trying, and `quloud repair` tries now")
     }
 }
 

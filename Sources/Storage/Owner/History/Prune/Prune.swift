@@ -144,7 +144,8 @@ extension PruneError: ExplainedError {
                 .partly,
                 "cannot prune: \(Wording.count(count, "snapshot has", "snapshots have")) not been fully "
                     + "recovered yet; nothing was deleted",
-                hint: "start the holders that store their file lists and run `quloud heal`, or forget those snapshots")
+                hint: "start the holders that store their file lists and run `quloud repair`, or forget those snapshots"
+            )
         case .headUnkept(let copies, let wanted):
             Failure(
                 .partly,

@@ -73,7 +73,7 @@ package struct HoldersFull: Error, Sendable, Equatable {
             .partly, "cannot store the data: \(Wording.subject(names)) full",
             hint: areStrangers
                 ? strangers
-                : "ask the holder's operator to raise your quota with `quloud grant` and try again, or \(freeing)")
+                : "ask the holder's operator to raise your quota with `quloud quota` and try again, or \(freeing)")
     }
 }
 
