@@ -20,6 +20,20 @@ package final class Forwarder: Sendable {
         }
     }
 
+    /// What the node knows of one connection, and allows it.
+    package struct Pass: Sendable {
+        /// Apply besides the meters that all connections share.
+        let up: Meter
+        let down: Meter
+        let standing: @Sendable () -> Occupant.Standing
+
+        package init(up: Meter, down: Meter, standing: @escaping @Sendable () -> Occupant.Standing) {
+            self.up = up
+            self.down = down
+            self.standing = standing
+        }
+    }
+
     /// The closures run on the forwarder's thread.
     package struct Handlers: Sendable {
         package var isMetered: @Sendable (IPAddress) -> Bool = { _ in true }
@@ -27,10 +41,13 @@ package final class Forwarder: Sendable {
         package var greeting: @Sendable ([UInt8], Endpoint) -> [UInt8] = { bytes, _ in bytes }
         /// nil while the node takes no links.
         package var links: @Sendable () -> TLSListener? = { nil }
-        /// Further meters for one connection. Gets the port that the server sees, and a way to end the connection.
-        package var meters: @Sendable (UInt16, _ close: @escaping @Sendable () -> Void) -> (up: Meter, down: Meter)? = {
-            _, _ in nil
-        }
+        /// Gets the port that the server sees, and a way to end the connection. nil suits only a server that ends every
+        /// connection without a login by itself.
+        package var pass: @Sendable (UInt16, _ close: @escaping @Sendable () -> Void) -> Pass? = { _, _ in nil }
+        /// Each takes two descriptors, and the node needs a quarter of those for its own work.
+        package var connectionsMax: @Sendable () -> Int = { min(4096, Int(getdtablesize()) / 8 * 3) }
+        /// Gets each connection that has made room for a new one, or nil if there was none for the new one.
+        package var dropped: @Sendable (Occupant?) -> Void = { _ in }
         /// Gets an error once, until a connection is accepted again.
         package var failed: @Sendable (Errno) -> Void = { _ in }
 
@@ -85,6 +102,7 @@ private final class Gate: Sendable {
     let meter: Forwarder.Meter
     private let poller: Poller
     private let isPaying = Atomic(false)
+    private let payment = Mutex<Task<Void, Never>?>(nil)
 
     init(_ meter: Forwarder.Meter, _ poller: Poller) {
         self.meter = meter
@@ -95,12 +113,16 @@ private final class Gate: Sendable {
 
     func pay(_ bytes: Int) {
         isPaying.store(true, ordering: .sequentiallyConsistent)
-        Task { [self] in
+        let task = Task { [self] in
             await meter.pay(bytes)
             isPaying.store(false, ordering: .sequentiallyConsistent)
             poller.wake()
         }
+        payment.withLock { $0 = task }
     }
+
+    /// Connections that have ended must not pile up in the queue of a limit.
+    func abandon() { payment.withLock { $0 }?.cancel() }
 }
 
 /// One direction of a connection. It reads only when all that it has read is sent.
@@ -123,6 +145,8 @@ private final class Flow {
         self.target = target
         self.gate = gate
     }
+
+    deinit { ownGate?.abandon() }
 
     var interest: (TCPSocket, Readiness) {
         guard pending.isEmpty else { return (target, Readiness(write: true)) }
@@ -166,10 +190,26 @@ private final class Flow {
     }
 }
 
+/// A client's connection, and the one to the server that carries it.
+private struct Passage {
+    /// The server gives up on a TLS handshake and a login within this time.
+    private static let loginMax: Duration = .seconds(10)
+
+    let flows: [Flow]
+    let source: IPAddress
+    let pass: Forwarder.Pass?
+    let isClosed: Latest<Bool>
+    let since = ContinuousClock.now
+
+    var isOver: Bool { isClosed.value || flows.contains { $0.isSourceOver } || flows.allSatisfy { $0.isTargetOver } }
+
+    var occupant: Occupant {
+        Occupant(from: source, pass?.standing() ?? (.now - since < Self.loginMax ? .unknown : .member))
+    }
+}
+
 /// The work of a forwarder's thread.
 private final class Forwarding {
-    /// Strangers must not use up the descriptors that the node needs for its own work.
-    private static let connectionsMax = 4096
     /// About one packet, and enough for a whole greeting.
     static let sliceMin = 1400
 
@@ -179,7 +219,8 @@ private final class Forwarding {
     private let gates: [Gate]
     private let handlers: Forwarder.Handlers
     private let control: Acceptor.Control
-    private var connections: [[Flow]] = []
+    /// Oldest first.
+    private var connections: [Passage] = []
     private var isFailing = false
 
     init(
@@ -209,7 +250,7 @@ private final class Forwarding {
     }
 
     private func turn(_ space: UnsafeMutableRawBufferPointer) throws(Errno) {
-        let flows: [Flow] = connections.flatMap { $0 }
+        let flows: [Flow] = connections.flatMap { $0.flows }
         let sockets: [(TCPSocket, Readiness)] = [(listener, Readiness(read: true))] + flows.map { $0.interest }
         let states = try control.poller.wait(for: sockets, until: nil)
         var ready: [Flow] = []
@@ -220,8 +261,12 @@ private final class Forwarding {
         }
         for flow in ready where flow.gate == nil { _ = flow.advance(reading: space.count, through: space) }
         for gate in gates { round(of: ready.filter { $0.gate === gate }, at: gate, space) }
-        connections.removeAll { pair in pair.contains { $0.isSourceOver } || pair.allSatisfy { $0.isTargetOver } }
-        if states[0].read, !control.isClosed { try accept() }
+        connections.removeAll { $0.isOver }
+        guard states[0].read, !control.isClosed else { return }
+        do { try accept() } catch {
+            if !control.isClosed { handlers.dropped(nil) }
+            throw error
+        }
     }
 
     /// Every connection gets an equal share, so one member's chunks do not hold up another's requests.
@@ -237,8 +282,11 @@ private final class Forwarding {
     private func accept() throws(Errno) {
         guard let (client, remote) = try listener.accept() else { return }
         let isMetered = handlers.isMetered(remote.ip)
-        guard !isMetered || connections.count < Self.connectionsMax else {
-            return report(Errno(EMFILE, "accept more than \(Self.connectionsMax) connections"))
+        let connectionsMax = handlers.connectionsMax()
+        // Members on the LAN, and the node itself, get in even if members fill the table.
+        guard connections.count < connectionsMax || makeRoom() || !isMetered else {
+            handlers.dropped(nil)
+            return report(Errno(EMFILE, "accept more than \(connectionsMax) connections"))
         }
         let inner = try TCPSocket.connecting(to: server, Forwarder.settings)
         let up = Flow(from: inner, to: client, through: isMetered ? gates[0] : nil)
@@ -252,12 +300,24 @@ private final class Forwarding {
             return true
         }
         let port = SocketAddress.own(of: inner.number)?.port ?? 0
-        if let meters = handlers.meters(port, { [weak inner] in inner?.stopListening() }) {
-            up.ownGate = Gate(meters.up, control.poller)
-            down.ownGate = Gate(meters.down, control.poller)
+        let isClosed = Latest(false)
+        let pass = handlers.pass(port) { [poller = control.poller] in
+            isClosed.set(true)
+            poller.wake()
         }
-        connections.append([up, down])
+        up.ownGate = pass.map { Gate($0.up, control.poller) }
+        down.ownGate = pass.map { Gate($0.down, control.poller) }
+        connections.append(Passage(flows: [up, down], source: remote.ip, pass: pass, isClosed: isClosed))
         isFailing = false
+    }
+
+    /// Returns false if all connections are members'.
+    private func makeRoom() -> Bool {
+        let table = connections.map(\.occupant)
+        guard let index = Occupant.displaced(in: table) else { return false }
+        connections.remove(at: index)
+        handlers.dropped(table[index])
+        return true
     }
 
     private func report(_ error: Errno) {

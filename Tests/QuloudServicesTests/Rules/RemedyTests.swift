@@ -246,7 +246,7 @@ import Testing
         .holderClockOff,
         .holderAvoided,
         .clockOff, .volumeMissing, .brokerAway, .brokerRefuses, .brokerStuck, .brokerOutdated, .brokerTwice,
-        .brokerTakeover,
+        .brokerTakeover, .brokerCrowded,
         .clusterDegraded, .certificateEnds, .diskFull, .nodeStopped, .nodeWaits, .nodeLeaving, .storeTroubled,
         .storeFull,
         .storeDamaged, .bucketCapped, .friendMissed, .messagesStuck, .keyAsked, .roomWaits, .redundancyWeak,

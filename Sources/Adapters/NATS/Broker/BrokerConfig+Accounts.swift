@@ -38,7 +38,7 @@ extension BrokerConfig {
 
     /// - Parameter users: those of the members' account.
     func accountLines(_ users: [String]) -> [String] {
-        guard let strangers else { return ["authorization {", "  users: ["] + users + ["  ]", "}"] }
+        guard let strangers else { return ["authorization {", "  users: ["] + users + ["  ]", "}"] + systemLines }
         func account(_ account: Account, _ settings: [String], _ users: [String]) -> [String] {
             let host = "    { user: \(Self.userName("host-\(account)")), password: \(Self.quoted(strangers.password)) }"
             return [["\(account) {"], settings, ["  users: [", host], users, ["  ]", "}"]].flatMap(\.self)
@@ -63,10 +63,17 @@ extension BrokerConfig {
         return lines + ["}", "system_account: \(Account.system)"]
     }
 
+    /// The account keeps its default name, on which the servers of a cluster must agree.
+    private var systemLines: [String] {
+        guard let systemPassword else { return [] }
+        let user = "{ user: \(Self.userName("host-\(Account.system)")), password: \(Self.quoted(systemPassword)) }"
+        return ["accounts { \"$SYS\" { users: [\(user)] } }", "system_account: \"$SYS\""]
+    }
+
     /// How the host enters an account, past the forwarder.
     func hostSettings(in account: Account, port: UInt16) -> NATSSettings {
         var settings = clientSettings(
-            port: port, login: Login(user: "host-\(account)", password: strangers?.password ?? ""))
+            port: port, login: Login(user: "host-\(account)", password: strangers?.password ?? systemPassword ?? ""))
         if let innerPort { settings.urls = ["\(tls == nil ? "nats" : "tls")://\(Self.innerHost):\(innerPort)"] }
         // Holders may publish to the members' inboxes, but not to this one.
         settings.inbox = "host"

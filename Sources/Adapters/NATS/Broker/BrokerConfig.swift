@@ -70,6 +70,8 @@ package struct BrokerConfig: Sendable, Equatable {
     package var strangers: Strangers?
     /// Behind a forwarder, the server itself listens on this port of `innerHost`.
     var innerPort: UInt16?
+    /// Of the node's user in the system account of a closed network; nil for no such user.
+    var systemPassword: String?
     package var cluster: Cluster?
     /// A server dials routes only if it also listens for them, here on loopback.
     var idleRoutePort: UInt16 = 0
@@ -155,7 +157,9 @@ package struct BrokerConfig: Sendable, Equatable {
         return edited
     }
 
-    private static let door = userName("door")
+    /// Whoever comes without credentials.
+    static let doorUser = "door"
+    private static let door = userName(doorUser)
 
     /// An escape makes the server copy the name. A plain string would share the text of the whole file, and the server's
     /// record of closed connections would keep one version of the file in memory for every join.

@@ -30,11 +30,14 @@ struct BrokerFiles: Sendable {
         if access(password, F_OK) == 0 {
             log(Note(.stateDamaged, "\(password) is damaged; replacing it with a new password"))
         }
-        var generator = SystemRandomNumberGenerator()
-        let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789")
-        let fresh = String((0..<40).compactMap { _ in digits.randomElement(using: &generator) })
+        let fresh = Self.newPassword()
         try write(fresh + "\n", to: password)
         return .init(user: "quloud", password: fresh)
+    }
+
+    static func newPassword() -> String {
+        let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789")
+        return String((0..<40).compactMap { _ in digits.randomElement() })
     }
 
     func savedLogin() -> BrokerConfig.Login? {

@@ -14,10 +14,13 @@ package actor EmbeddedBroker {
     }
 
     /// Listens on the broker's port in the server's place, and forwards to the server's port on loopback.
-    package typealias Front = @Sendable (_ port: UInt16, _ innerPort: UInt16) throws -> CloseFront
+    /// `system` leads to the account that tells who has logged in; it is nil for a server that takes no guests.
+    package typealias Front =
+        @Sendable (_ port: UInt16, _ innerPort: UInt16, _ system: NATSSettings?) throws -> CloseFront
     package typealias CloseFront = @Sendable () -> Void
 
     private static let readyMax = Duration.seconds(60)
+    private static let trimEvery = Duration.seconds(5)
     private static let crashesMax = 3
     private static let stopMax = Duration.seconds(6)
 
@@ -34,6 +37,7 @@ package actor EmbeddedBroker {
     private var name = ""
     private var child: (any ServerProcess)?
     private var watcher: Task<Void, Never>?
+    private var trimmer: Task<Void, Never>?
     private var stopping = false
     /// The configuration and certificates of the last reload that the server confirmed.
     private var loaded: [ServerFile: [UInt8]] = [:]
@@ -63,6 +67,7 @@ package actor EmbeddedBroker {
 
     deinit {
         watcher?.cancel()
+        trimmer?.cancel()
         child?.signal(SIGKILL)
     }
 
@@ -125,6 +130,14 @@ package actor EmbeddedBroker {
         }
     }
 
+    /// The server logs every login and message that it refuses, so anybody can make its log grow.
+    private func trimLog() async {
+        // A reload reads its outcome there.
+        guard (try? await reloading.enter(1)) != nil else { return }
+        defer { reloading.leave(1) }
+        files.trimLog()
+    }
+
     private func serverFiles() throws(BrokerError) -> [ServerFile: [UInt8]] {
         try config.serverFiles(port: port, login: login, name: name)
     }
@@ -155,6 +168,9 @@ package actor EmbeddedBroker {
         do throws(BrokerError) {
             let child = try await prepareAndLaunch()
             watcher = Task { [weak self] in await self?.watch(child) }
+            trimmer = Task { [weak self] in
+                while (try? await Task.sleep(for: Self.trimEvery)) != nil { await self?.trimLog() }
+            }
         } catch {
             closeFront?()
             await place.close()
@@ -223,7 +239,10 @@ package actor EmbeddedBroker {
         guard let front else { return }
         let inner = try ListeningPort.free(on: BrokerConfig.innerHost, besides: port)
         config.innerPort = inner
-        do { closeFront = try front(port, inner) } catch {
+        // Without `no_auth_user`, a system account makes servers before 2.9.23 let anybody in (CVE-2023-47090).
+        let takesGuests = config.members != nil
+        config.systemPassword = takesGuests ? BrokerFiles.newPassword() : nil
+        do { closeFront = try front(port, inner, takesGuests ? settings(in: .system) : nil) } catch {
             throw BrokerError(.portTaken, "cannot listen on port \(port) of \(config.listenHost): \(error)")
         }
     }
@@ -391,7 +410,6 @@ package actor EmbeddedBroker {
         let hasStore = await place.hasStore()
         let fault = checkup.fault(
             in: .init(hasJetStream: greeting?.jetStream, hasStore: hasStore, log: files.lastLines(of: pid)))
-        files.trimLog()
         guard let fault, state == .running(pid: pid) else { return }
         log(Note(.brokerEmptied, "restarting this node's server with an empty store: it \(fault)"))
         await stop()
@@ -403,6 +421,7 @@ package actor EmbeddedBroker {
     package func stop() async {
         stopping = true
         watcher?.cancel()
+        trimmer?.cancel()
         if let child { await Self.end(child) }
         await watcher?.value
         // A start that was under way may have made another one meanwhile.

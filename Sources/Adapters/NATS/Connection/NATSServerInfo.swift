@@ -7,6 +7,8 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
     /// Largest message in bytes, headers included.
     package let maxPayload: Int
     package let serverName: String
+    /// New at every start.
+    let serverID: String
     package let jetStream: Bool
     package let tlsRequired: Bool
     package let tlsAvailable: Bool
@@ -25,6 +27,7 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
         case version
         case maxPayload = "max_payload"
         case serverName = "server_name"
+        case serverID = "server_id"
         case jetStream = "jetstream"
         case tlsRequired = "tls_required"
         case tlsAvailable = "tls_available"
@@ -38,6 +41,7 @@ package struct NATSServerInfo: Sendable, Equatable, Decodable {
         version = try values.decode(String.self, forKey: .version)
         maxPayload = try values.decode(Int.self, forKey: .maxPayload)
         serverName = try values.decodeIfPresent(String.self, forKey: .serverName) ?? ""
+        serverID = try values.decodeIfPresent(String.self, forKey: .serverID) ?? ""
         jetStream = try values.decodeIfPresent(Bool.self, forKey: .jetStream) ?? false
         tlsRequired = try values.decodeIfPresent(Bool.self, forKey: .tlsRequired) ?? false
         tlsAvailable = try values.decodeIfPresent(Bool.self, forKey: .tlsAvailable) ?? false

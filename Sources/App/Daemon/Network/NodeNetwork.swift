@@ -40,6 +40,7 @@ final class NodeNetwork: Sendable {
     let rateRules = Latest((up: RateRule(), down: RateRule()))
     /// The node's own broker applies the limits to all that it relays.
     let isMetered = Latest(false)
+    let crowd = Latest(CrowdTally())
     /// Links tell peers whether this node is a holder.
     let serves = Latest(false)
 

@@ -15,6 +15,9 @@ import QuloudTLS
 final class OpenNetwork: Sendable {
     /// On the host.
     let desk = Latest<StrangerDesk?>(nil)
+    /// Whose each login in the strangers' account is, by public nkey.
+    let users = Latest<[String: BrokerClient]>([:])
+    /// A closed network applies it to clients without a login.
     let traffic: StrangerTraffic
     /// To the host, under the identity with which this node stores with strangers.
     let line = Latest<StrangerLine?>(nil)
@@ -46,16 +49,14 @@ final class OpenNetwork: Sendable {
         rates.set(((try? RateRule(settings.rate)) ?? RateRule(), (try? RateRule(settings.rateEach)) ?? RateRule()))
     }
 
-    @Sendable func meters(port: UInt16, close: @escaping @Sendable () -> Void) -> (
-        up: Forwarder.Meter, down: Forwarder.Meter
-    )? {
+    @Sendable func pass(port: UInt16, close: @escaping @Sendable () -> Void) -> Forwarder.Pass? {
         let connection = traffic.open(port: port, close: close)
         func meter(isUp: Bool) -> Forwarder.Meter {
             Forwarder.Meter(
                 allowance: { [traffic] in traffic.allowance(of: connection) },
                 pay: { [traffic] in await traffic.pay($0, on: connection, isUp: isUp) })
         }
-        return (meter(isUp: true), meter(isUp: false))
+        return Forwarder.Pass(up: meter(isUp: true), down: meter(isUp: false)) { connection.standing }
     }
 
     /// Also tells the host by which seat this owner would return after a recovery.

@@ -8,14 +8,16 @@ import QuloudNATS
 struct StrangerAccounts: OpenBroker {
     private let server: EmbeddedBroker
     private let linkPasswords: @Sendable () -> [String]
-    private let system: StandingConnection
-    /// By public nkey.
-    private let users = Latest<[String: BrokerClient]>([:])
+    private let users: Latest<[String: BrokerClient]>
 
-    init(on server: EmbeddedBroker, linkPasswords: @escaping @Sendable () -> [String]) async {
+    /// - Parameter users: gets whose each login is, by public nkey.
+    init(
+        on server: EmbeddedBroker, users: Latest<[String: BrokerClient]>,
+        linkPasswords: @escaping @Sendable () -> [String]
+    ) {
         self.server = server
+        self.users = users
         self.linkPasswords = linkPasswords
-        system = StandingConnection(to: await server.settings(in: .system))
     }
 
     func admit(_ logins: [StrangerList.Login]) async throws {
@@ -47,17 +49,6 @@ struct StrangerAccounts: OpenBroker {
         try await FabricRoom.purge(node, over: connection)
     }
 
-    func clients(newest count: Int) async throws -> [UInt16: BrokerClient] {
-        var clients: [UInt16: BrokerClient] = [:]
-        for client in try await ServerClient.newest(count, over: system.connection()) {
-            guard let port = client.port, let account = client.account.flatMap(BrokerConfig.Account.init) else {
-                continue
-            }
-            clients[port] = account == .members ? .member : users.value[client.authorizedUser ?? ""] ?? .visitor
-        }
-        return clients
-    }
-
     func prepareStreams(log: @escaping FabricLog) async throws(FabricError) {
         try await FabricLink.prepare(await server.settings(in: .strangers), BrokerConfig.Strangers.streams, log: log)
     }
@@ -69,7 +60,6 @@ struct StrangerAccounts: OpenBroker {
             await keeper.restore(at: await server.settings(in: .strangers))
             try? await FabricRoom.keep(at: await server.settings(in: .strangers), log: log)
         } while (try? await Task.sleep(for: .seconds(5))) != nil
-        await system.close()
     }
 }
 

@@ -115,6 +115,7 @@ extension Node {
             configuration: environment.configuration.value, directory: environment.directory)
         var status = surroundings.status(network.facts)
         status.links = network.linksStatus
+        status.brokerCrowd = network.crowd.value.report(at: SystemTime().uptime)
         if environment.isDaemon { status.hub = await hosting.value?.status(isFresh: false) }
         if status.hub?.isCluster == true, status.hub?.isWorking == false { status.isBrokerAway = true }
         status.recoveryGaps = await RecoveryUpkeep((try? use(.owner, owner))?.service, environment)?.gaps()

@@ -24,13 +24,14 @@ struct StrangerDoorComponent: Component {
     }
 
     func run(with configuration: Configuration, _ startup: Startup) async throws {
+        // A closed network applies the rates to clients without a login.
+        adopt(configuration.strangers)
         guard configuration.hostsStrangers, let provider = network.provider.value, let server = provider.broker,
             let secret = provider.hub?.secret, let authority = try provider.hub?.link(at: "", number: 0)?.authority
         else { return }
         guard await server.config.strangers != nil else { throw StrangersRequest.clusterConflict }
-        adopt(configuration.strangers)
         let log = environment.logger.noting
-        let accounts = await StrangerAccounts(on: server) {
+        let accounts = StrangerAccounts(on: server, users: network.strangers.users) {
             // A recovering host does not know yet how often it has replaced its link.
             let numbers = environment.isRecovery ? Array(Configuration.Strangers.linkNumbers) : [linkNumber.value]
             return numbers.map { OpenLink.password(secret: secret, number: $0) }
@@ -41,7 +42,6 @@ struct StrangerDoorComponent: Component {
         await startup.offer(desk, in: network.strangers.desk) {
             await withDiscardingTaskGroup { group in
                 group.addTask { await accounts.keepRoom(log: log) }
-                group.addTask { await network.strangers.traffic.run(asking: accounts, note: log) }
                 await desk.run()
             }
         }

@@ -44,6 +44,7 @@ extension StatusReport {
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
             $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
         }
+        report.machine.brokerCrowd?.source = machine.brokerCrowd?.source.map { _ in "one address" }
         report.machine.links = machine.links?.withoutAddresses
         report.machine.hub = machine.hub?.withoutAddresses
         report.holder?.bucket?.address = "the bucket"

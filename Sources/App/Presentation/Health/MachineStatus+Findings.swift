@@ -8,7 +8,7 @@ extension MachineStatus {
         let single = [clock, owner, volumes, link, disk, holes, twoHubs, configurationChange?.finding].compactMap(
             \.self)
         let network: [Finding] = links?.findings ?? []
-        let hosting: [Finding] = hub?.findings ?? []
+        let hosting: [Finding] = (hub?.findings ?? []) + [brokerCrowd?.finding].compactMap(\.self)
         let ends = certificates.compactMap { finding(of: $0, time) }
         let gaps = (recoveryGaps ?? []).map { $0.finding(time) }
         return [components, ends, hosting, single, gaps, notifiers, network].flatMap(\.self)

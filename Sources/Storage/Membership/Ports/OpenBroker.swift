@@ -9,13 +9,11 @@ package protocol OpenBroker: Sendable {
     func serve(_ answer: @escaping @Sendable ([UInt8], NodeID?) async -> [UInt8]?) async throws
     /// Deletes what a node has left in the streams.
     func purge(_ node: NodeID) async throws
-    /// Who has logged in on the newest connections, by the port that each comes from.
-    func clients(newest count: Int) async throws -> [UInt16: BrokerClient]
 }
 
 package enum BrokerClient: Sendable, Hashable {
     case member
-    /// It has only the link.
+    /// It has no login, or only the link.
     case visitor
     case stranger(NodeID)
     /// A member that deals with strangers.

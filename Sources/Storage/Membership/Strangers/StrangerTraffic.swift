@@ -1,12 +1,15 @@
 import QuloudCore
 import Synchronization
 
-/// Limits what strangers move through the broker, in total and each.
+/// Limits what all but members move through the broker, in total and each, and how long they stay without a login.
 ///
 /// TLS hides who logs in, so a new connection may move enough for its login, and then waits until the server has told.
 package final class StrangerTraffic: Sendable {
     /// Bytes a second in each direction; nil for no limit.
     package typealias Rate = @Sendable () -> Double?
+
+    /// Who has logged in on so many of the newest connections, by the port that each comes from.
+    package typealias Clients = @Sendable (_ newest: Int) async throws -> [UInt16: BrokerClient]
 
     /// Counts for as long as somebody keeps it.
     package final class Connection: Sendable {
@@ -23,6 +26,17 @@ package final class StrangerTraffic: Sendable {
             self.since = since
             self.close = close
         }
+
+        package var standing: Occupant.Standing {
+            switch user.value?.client {
+            case nil: .unknown
+            case .visitor: .guest
+            case .stranger, .alias: .stranger
+            case .member: .member
+            }
+        }
+
+        fileprivate var isUnproved: Bool { standing == .unknown || standing == .guest }
     }
 
     fileprivate struct User {
@@ -35,6 +49,8 @@ package final class StrangerTraffic: Sendable {
     private let time: any TimeSource
     private let total: LinkLimits
     private let each: Rate
+    /// All visitors together count as one stranger.
+    private let visitors: LinkLimits
     private let entries = Latest<(all: [Entry], count: Int)>(([], 0))
 
     static let loginBytes = 16 << 10
@@ -46,6 +62,7 @@ package final class StrangerTraffic: Sendable {
         self.time = time
         self.total = LinkLimits(up: RateLimit(time, rate: total), down: RateLimit(time, rate: total))
         self.each = each
+        visitors = LinkLimits(up: RateLimit(time, rate: each), down: RateLimit(time, rate: each))
     }
 
     /// - Parameter port: that the server sees it come from.
@@ -67,49 +84,46 @@ package final class StrangerTraffic: Sendable {
 
     /// Returns when more may follow.
     package func pay(_ bytes: Int, on connection: Connection, isUp: Bool) async {
-        if connection.user.value == nil {
+        // A flood of other visitors must not hold up one that joins.
+        if connection.isUnproved {
             guard connection.moved.add(bytes, ordering: .relaxed).newValue > Self.loginBytes else { return }
             // If the server does not tell, it goes on at the strangers' pace.
             let patience = max(.zero, connection.since + .seconds(5) - time.uptime)
             _ = try? await time.limit(patience) { try await connection.user.wait { $0 != nil } }
         }
-        for limits in connection.user.value?.limits ?? [total] {
+        for limits in connection.user.value?.limits ?? [total] where !Task.isCancelled {
             try? await (isUp ? limits.up : limits.down).pass(bytes)
         }
     }
 
     /// Asks the broker about new connections, until cancelled.
-    package func run(asking broker: any OpenBroker, note: @Sendable (Note) -> Void) async {
+    package func run(asking clients: Clients, note: @Sendable (Note) -> Void) async {
         var failures = 0
-        while (try? await entries.wait { _ in live.contains(where: Self.isUnsettled) }) != nil {
+        while (try? await entries.wait { _ in live.contains(where: \.isUnproved) }) != nil {
             guard (try? await time.sleep(for: .milliseconds(200))) != nil else { return }
             do {
-                try await identify(asking: broker)
+                try await identify(asking: clients)
                 failures = 0
             } catch {
                 failures += 1
-                if failures == 5 {
+                if failures == 25 {
                     note(
                         Note(
                             .brokerDelayed, "cannot tell members from strangers, so new connections are slow: \(error)")
                     )
                 }
             }
-            closeExcess()
+            closeExcess(isInformed: failures == 0)
         }
     }
 
     private var live: [Connection] { entries.value.all.compactMap(\.connection) }
 
-    private static func isUnsettled(_ connection: Connection) -> Bool {
-        connection.user.value?.client ?? .visitor == .visitor
-    }
-
-    private func identify(asking broker: any OpenBroker) async throws {
+    private func identify(asking ask: Clients) async throws {
         let unknown = live.filter { $0.user.value == nil }
         guard let oldest = unknown.first else { return }
         // The host's own connections, and those that come meanwhile, are newer too.
-        let clients = try await broker.clients(newest: entries.value.count - oldest.number + 16)
+        let clients = try await ask(entries.value.count - oldest.number + 16)
         for connection in unknown {
             if let client = clients[connection.port] { connection.user.set(user(client)) }
         }
@@ -119,7 +133,8 @@ package final class StrangerTraffic: Sendable {
         switch client {
         case .member: return User(client: client, limits: [])
         case .alias: return User(client: client, limits: [total])
-        case .visitor, .stranger:
+        case .visitor: return User(client: client, limits: [visitors, total])
+        case .stranger:
             let own = LinkLimits(up: RateLimit(time, rate: each), down: RateLimit(time, rate: each))
             return live.compactMap(\.user.value).first { $0.client == client }
                 ?? User(client: client, limits: [own, total])
@@ -127,11 +142,12 @@ package final class StrangerTraffic: Sendable {
     }
 
     /// The oldest go, which a stranger that has lost its line leaves behind.
-    private func closeExcess() {
+    /// - Parameter isInformed: the server has just answered, so whoever is still unknown has not logged in.
+    private func closeExcess(isInformed: Bool) {
         for (client, all) in Dictionary(grouping: live, by: { $0.user.value?.client }) {
             if case .stranger = client {
                 for connection in all.dropLast(Self.connectionsEach) { connection.close() }
-            } else if client == .visitor {
+            } else if client == .visitor || client == nil && isInformed {
                 for connection in all where time.uptime - connection.since > Self.visitMax { connection.close() }
             }
         }

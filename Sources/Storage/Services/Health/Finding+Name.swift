@@ -30,6 +30,7 @@ extension Finding {
         case volumeMissing = "volume_missing"
         case brokerOutdated = "broker_outdated"
         case brokerTwice = "broker_twice"
+        case brokerCrowded = "broker_crowded"
         case brokerTakeover = "broker_takeover"
         case clusterDegraded = "cluster_degraded"
         case certificateEnds = "certificate_ends"
@@ -136,6 +137,7 @@ extension Finding.Name {
         case .brokerRefuses: ("broker", "The broker rejects this node's login.")
         case .brokerStuck: ("broker", "The broker is reachable, but not working.")
         case .brokerOutdated: ("broker", "The broker's version has known vulnerabilities.")
+        case .brokerCrowded: ("broker", "The port of this node's broker has had no room for more connections.")
         case .brokerTwice: ("broker", "Two nodes run a broker for the same network.")
         case .brokerTakeover: ("broker", "A member has started a new broker, and a node has not followed it yet.")
         case .clusterDegraded: ("broker", "A host of the broker cluster is offline, or has not caught up.")

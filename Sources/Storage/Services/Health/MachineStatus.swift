@@ -20,6 +20,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var isBrokerAway: Bool?
     /// The broker is reachable, but rejects this node's login.
     package var isBrokerRefusing: Bool?
+    /// Present if the port of this node's broker has been full in the last ten minutes.
+    package var brokerCrowd: BrokerCrowd?
     /// The clock shows a date before 2026, at which the broker's certificate is not valid; nil otherwise.
     package var isClockUnset: Bool?
     /// A description of known vulnerabilities in the broker's version.
