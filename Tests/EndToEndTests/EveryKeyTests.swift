@@ -144,6 +144,9 @@ import Testing
                 "notify.mail": "'ada@example.org'", "notify.smtp": "'smtp://127.0.0.1:9'", "notify.smtp_user": "'ada'",
                 "notify.mail_from": "'nas@example.org'", "notify.secret_file": secret,
             ]) { $1 },
+            noCommand.merging([
+                "notify.mail": "'ada@example.org'", "notify.smtp": "'smtp://127.0.0.1:9'", "notify.smtp_tls": "false",
+            ]) { $1 },
             noCommand.merging(["notify.webhook": nowhere, "notify.secret_file": secret]) { $1 },
             noCommand.merging(["notify.ntfy": "'http://127.0.0.1:9/topic'"]) { $1 },
             noCommand.merging(["notify.gotify": nowhere, "notify.secret_file": secret]) { $1 },

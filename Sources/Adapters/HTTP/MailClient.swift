@@ -19,7 +19,15 @@ package struct MailEnvelope: Sendable {
 }
 
 package struct MailError: Error, Sendable {
-    package enum Cause: Sendable { case connection, noTLS, certificate, login, rejected }
+    package enum Cause: Sendable {
+        case connection, noTLS, certificate, login, rejected
+        /// The server offers no way to log in with a password.
+        case noPasswordLogin
+        /// The server has answered, and then stopped. It may have taken the message.
+        case silence
+        /// The server asks to try again later.
+        case postponed
+    }
 
     package let cause: Cause
     package let text: String
@@ -30,28 +38,46 @@ package final class MailClient: Sendable {
     private final class Upload: Sendable {
         let rest: Mutex<ArraySlice<UInt8>>
         let isCancelled = Atomic(false)
+        private let deadline = ContinuousClock.now + .seconds(MailClient.connectSeconds + MailClient.answerSeconds)
 
         init(_ bytes: [UInt8]) { rest = Mutex(bytes[...]) }
+
+        /// CURLOPT_TIMEOUT would not limit the wait for the answer to QUIT.
+        var isOver: Bool { isCancelled.load(ordering: .relaxed) || ContinuousClock.now > deadline }
     }
 
     private let pool = BlockingPool(label: "quloud.mail", width: 1)
 
     /// CURLUSESSL_ALL, whose type differs between versions of libcurl.
     private static let alwaysTLS = 3
+    /// Up to the login. Servers delay their greeting, on purpose or for a look-up that fails.
+    private static let connectSeconds = 60
+    /// As RFC 5321 advises for the end of a message: a client that gives up earlier sends it twice.
+    private static let answerSeconds = 600
+    /// Left alone, libcurl tries only the strongest mechanism on offer, even Kerberos, which takes no password. The
+    /// second group fails where a server stores hashes, so it is for servers that offer none of the first.
+    private static let mechanisms = (usual: "AUTH=PLAIN;AUTH=LOGIN", other: "AUTH=CRAM-MD5;AUTH=DIGEST-MD5;AUTH=NTLM")
 
     package init() {}
 
     package func send(_ mail: MailEnvelope) async throws(MailError) {
+        do { try await send(mail, mechanisms: Self.mechanisms.usual) } catch {
+            guard error.cause == .noPasswordLogin else { throw error }
+            try await send(mail, mechanisms: Self.mechanisms.other)
+        }
+    }
+
+    private func send(_ mail: MailEnvelope, mechanisms: String) async throws(MailError) {
         let upload = Upload(mail.message)
         let result = await withTaskCancellationHandler {
-            await pool.run { Result { () throws(MailError) in try Self.perform(mail, upload) } }
+            await pool.run { Result { () throws(MailError) in try Self.perform(mail, mechanisms, upload) } }
         } onCancel: {
             upload.isCancelled.store(true, ordering: .relaxed)
         }
         try result.get()
     }
 
-    private static func perform(_ mail: MailEnvelope, _ upload: Upload) throws(MailError) {
+    private static func perform(_ mail: MailEnvelope, _ mechanisms: String, _ upload: Upload) throws(MailError) {
         guard WebClient.isReady, let handle = curl_easy_init() else {
             throw MailError(cause: .connection, text: "cannot initialize libcurl")
         }
@@ -65,23 +91,32 @@ package final class MailClient: Sendable {
             reason.deallocate()
         }
         connect(handle, for: mail)
+        quloud_curl_text(handle, CURLOPT_LOGIN_OPTIONS, mechanisms)
         quloud_curl_pointer(handle, CURLOPT_ERRORBUFFER, reason)
         quloud_curl_text(handle, CURLOPT_MAIL_FROM, "<\(mail.sender)>")
         quloud_curl_pointer(handle, CURLOPT_MAIL_RCPT, recipients)
         feed(handle, from: upload)
         let code = curl_easy_perform(handle)
         guard code != CURLE_OK else { return }
-        let cause: MailError.Cause =
-            switch code {
-            case CURLE_LOGIN_DENIED: .login
-            case CURLE_USE_SSL_FAILED, CURLE_SSL_CONNECT_ERROR: .noTLS
-            case CURLE_PEER_FAILED_VERIFICATION: .certificate
-            default: quloud_curl_status(handle) >= 400 ? .rejected : .connection
-            }
         throw MailError(
-            cause: cause,
+            cause: cause(of: code, status: quloud_curl_status(handle)),
             text: reason.pointee != 0
                 ? String(cString: reason) : curl_easy_strerror(code).map { String(cString: $0) } ?? "")
+    }
+
+    /// - Parameter status: of the server's last answer; 0 if there was none.
+    private static func cause(of code: CURLcode, status: Int) -> MailError.Cause {
+        switch (code, status) {
+        case (CURLE_USE_SSL_FAILED, _), (CURLE_SSL_CONNECT_ERROR, _): .noTLS
+        case (CURLE_PEER_FAILED_VERIFICATION, _): .certificate
+        case (_, 400..<500): .postponed
+        // The last answer is the list of mechanisms: none was tried.
+        case (CURLE_LOGIN_DENIED, 250): .noPasswordLogin
+        case (CURLE_LOGIN_DENIED, _), (CURLE_AUTH_ERROR, _): .login
+        case (_, 500...): .rejected
+        case (CURLE_OPERATION_TIMEDOUT, 1...), (CURLE_ABORTED_BY_CALLBACK, 1...): .silence
+        default: .connection
+        }
     }
 
     private static func connect(_ handle: UnsafeMutableRawPointer, for mail: MailEnvelope) {
@@ -92,7 +127,10 @@ package final class MailClient: Sendable {
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
         quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
-        quloud_curl_number(handle, CURLOPT_TIMEOUT, 20)
+        quloud_curl_number(handle, CURLOPT_CONNECTTIMEOUT, connectSeconds)
+        quloud_curl_number(handle, CURLOPT_SERVER_RESPONSE_TIMEOUT, answerSeconds)
+        // Otherwise QUIT is sent during the cleanup, where nothing can cancel the wait for its answer.
+        quloud_curl_number(handle, CURLOPT_FORBID_REUSE, 1)
         guard let login = mail.login else { return }
         quloud_curl_text(handle, CURLOPT_USERNAME, login.user)
         quloud_curl_text(handle, CURLOPT_PASSWORD, login.password)
@@ -114,8 +152,7 @@ package final class MailClient: Sendable {
         quloud_curl_number(handle, CURLOPT_NOPROGRESS, 0)
         quloud_curl_pointer(handle, CURLOPT_XFERINFODATA, context)
         quloud_curl_on_progress(handle) { context, _, _, _, _ in
-            context.map { Unmanaged<Upload>.fromOpaque($0).takeUnretainedValue().isCancelled.load(ordering: .relaxed) }
-                == false ? 0 : 1
+            context.map { Unmanaged<Upload>.fromOpaque($0).takeUnretainedValue().isOver } == false ? 0 : 1
         }
     }
 }

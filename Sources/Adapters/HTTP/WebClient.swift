@@ -34,6 +34,7 @@ package final class WebClient: Sendable {
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
         quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
         quloud_curl_number(handle, CURLOPT_TIMEOUT_MS, Int(request.timeout / .milliseconds(1)))
+        quloud_curl_number(handle, CURLOPT_CONNECTTIMEOUT, 20)
         quloud_curl_number(handle, CURLOPT_POST, 1)
         quloud_curl_number(handle, CURLOPT_POSTFIELDSIZE, request.body.count)
         quloud_curl_pointer(handle, CURLOPT_HTTPHEADER, headers)
@@ -46,9 +47,10 @@ package final class WebClient: Sendable {
         }
         quloud_curl_number(handle, CURLOPT_NOPROGRESS, 0)
         quloud_curl_pointer(handle, CURLOPT_XFERINFODATA, context)
-        quloud_curl_on_progress(handle) { context, _, _, _, _ in
+        quloud_curl_on_progress(handle) { context, _, _, size, sent in
             guard let context else { return 1 }
             let exchange = Unmanaged<Exchange>.fromOpaque(context).takeUnretainedValue()
+            if sent > 0, sent == size { exchange.isSent.store(true, ordering: .relaxed) }
             return exchange.isCancelled.load(ordering: .relaxed) ? 1 : 0
         }
         let code = request.body.withUnsafeBytes { body in
@@ -62,15 +64,25 @@ package final class WebClient: Sendable {
         // A server that talks without end has said enough.
         guard code == CURLE_OK || code == CURLE_WRITE_ERROR && quloud_curl_status(handle) > 0 else {
             throw WebError(
-                description: curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)")
+                description: curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)",
+                cause: cause(of: code, isSent: exchange.isSent.load(ordering: .relaxed)))
         }
         return WebAnswer(status: quloud_curl_status(handle), text: exchange.text)
+    }
+
+    private static func cause(of code: CURLcode, isSent: Bool) -> WebError.Cause {
+        switch code {
+        case CURLE_COULDNT_RESOLVE_PROXY, CURLE_PROXY: .proxy
+        case CURLE_PEER_FAILED_VERIFICATION: .certificate
+        default: isSent ? .silence : .connection
+        }
     }
 }
 
 /// What callbacks of libcurl work with.
 private final class Exchange: Sendable {
     let isCancelled = Atomic(false)
+    let isSent = Atomic(false)
     private let answer = Mutex<[UInt8]>([])
     private let keptMax: Int
     private static let readMax = 1 << 20

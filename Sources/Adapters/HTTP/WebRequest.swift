@@ -5,7 +5,7 @@ package struct WebRequest: Sendable {
     package var headers: [String]
     package var body: [UInt8]
     /// For all of it, from the look-up of the name to the answer.
-    package var timeout: Duration = .seconds(20)
+    package var timeout: Duration = .seconds(60)
     /// How much of the answer is kept.
     package var answerMax = 500
     /// Ignores the proxy that the environment names.
@@ -24,5 +24,12 @@ package struct WebAnswer: Sendable, Equatable {
 
 /// The server was not reached, or did not answer in time. Never with an address, which may be a secret by itself.
 package struct WebError: Error, Sendable, CustomStringConvertible {
+    package enum Cause: Sendable {
+        case connection, proxy, certificate
+        /// The request was sent.
+        case silence
+    }
+
     package let description: String
+    package var cause = Cause.connection
 }

@@ -22,7 +22,7 @@ package enum BrowserKeys {
             "keep.yearly", "keep.within", "keep.tags", "exclude_ignore_case", "btrfs_snapshot", "ignore_inode", "dumps",
         ])
     package static let channel = keys(
-        ConfigurationKey.notifyKeys, \.name, ["on", "mail", "smtp", "smtp_user", "mail_from"] + webKeys)
+        ConfigurationKey.notifyKeys, \.name, ["on", "mail", "smtp", "smtp_tls", "smtp_user", "mail_from"] + webKeys)
     /// In the file, these may name a file instead of a URL.
     private static let webKeys = ["webhook", "ntfy", "gotify", "ping"]
 

@@ -215,6 +215,7 @@ package struct Configuration: Sendable, Equatable {
         package var command = ""
         package var mail = ""
         package var smtp = ""
+        package var smtpTLS = true
         package var smtpUser = ""
         package var mailFrom = ""
         /// Addresses, or paths of files that hold one.

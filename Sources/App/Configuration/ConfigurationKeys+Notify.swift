@@ -41,9 +41,12 @@ extension ConfigurationKey {
             notify, "smtp", \.notify.smtp,
             """
             The mail server: "smtp://HOST:587" for STARTTLS, or "smtps://HOST:465". TLS is required, except on this \
-            machine without a login.
+            machine without a login, or with smtp_tls = false.
             """,
             check: ConfigurationCheck.smtpServer),
+        .flag(
+            notify, "smtp_tls", \.notify.smtpTLS,
+            "Whether that server must use TLS. Set it to false only for a relay without a login on your own network."),
         .text(notify, "smtp_user", \.notify.smtpUser, "The login at that server. Its password is in secret_file."),
         .text(
             notify, "mail_from", \.notify.mailFrom,

@@ -71,6 +71,11 @@ enum ConfigurationRules {
                     messages.append(
                         "\(quoted(notify.title)): smtp_user needs smtp, and a secret_file with the password")
                 }
+                if !notify.smtpTLS, !notify.smtp.hasPrefix("smtp:") || !notify.smtpUser.isEmpty {
+                    messages.append(
+                        "\(quoted(notify.title)): smtp_tls = false needs an smtp:// server and no smtp_user, because a "
+                            + "password is only sent over TLS")
+                }
                 if !notify.gotify.isEmpty, notify.secretFile.isEmpty {
                     messages.append(
                         "\(quoted(notify.title)): Gotify requires a token; set secret_file to a file containing it")

@@ -58,8 +58,9 @@ struct MailChannel: MessageChannel {
     }
 
     /// A header holds ASCII alone: RFC 2047 says how the rest is written, in words of at most 75 characters.
+    /// Text that looks like such a word is encoded too, or its reader would decode it.
     static func encoded(_ text: String) -> String {
-        guard text.utf8.contains(where: { $0 >= 0x80 }) else { return text }
+        guard text.utf8.contains(where: { $0 >= 0x80 }) || looksEncoded(text) else { return text }
         var words: [[UInt8]] = [[]]
         // By scalars: a single character can be of any length.
         for character in text.unicodeScalars.map({ String($0) }) {
@@ -68,4 +69,6 @@ struct MailChannel: MessageChannel {
         }
         return words.map { "=?utf-8?B?\(Data($0).base64EncodedString())?=" }.joined(separator: "\n ")
     }
+
+    static func looksEncoded(_ text: String) -> Bool { Array(text.utf8).firstRange(of: Array("=?".utf8)) != nil }
 }

@@ -33,13 +33,13 @@ struct SMTPChannel: MessageChannel {
             sender: sender,
             recipients: recipients, message: text.utf8.flatMap { $0 == 0x0A ? [0x0D, 0x0A] : [$0] })
         if !notify.smtpUser.isEmpty { mail.login = (notify.smtpUser, try password()) }
-        mail.requiresTLS = mail.login != nil || server?.isLoopback != true
+        mail.requiresTLS = mail.login != nil || notify.smtpTLS && server?.isLoopback != true
         // One by one, so that an address that no longer exists silences nobody else.
         var refusal: Failure?
         for recipient in recipients where !delivered.contains(message.id, for: recipient) {
             mail.recipients = [recipient]
             do throws(MailError) { try await client.send(mail) } catch {
-                guard case .rejected = error.cause else { throw Self.failure(error, for: recipient) }
+                guard [.rejected, .postponed].contains(error.cause) else { throw Self.failure(error, for: recipient) }
                 refusal = Self.failure(error, for: recipient)
                 continue
             }
@@ -70,7 +70,24 @@ struct SMTPChannel: MessageChannel {
             switch error.cause {
             case .connection:
                 ("cannot reach the mail server", "check its name and port; 587 is for STARTTLS, and 465 for TLS")
-            case .noTLS: ("the mail server offers no TLS on this port", "use STARTTLS on port 587, or TLS on port 465")
+            case .silence:
+                ("the mail server stopped answering", "check its log; the message may have arrived all the same")
+            case .noTLS:
+                (
+                    "the mail server offers no TLS on this port",
+                    "use STARTTLS on port 587, or TLS on port 465; for a relay without a login on your own network, "
+                        + "add the channel with `-o smtp_tls=false`"
+                )
+            case .noPasswordLogin:
+                (
+                    "the mail server offers no login with a password",
+                    "allow AUTH PLAIN or LOGIN there, or use another server; Kerberos and OAuth are not supported"
+                )
+            case .postponed:
+                (
+                    "the mail server cannot take the message to \(recipient) now",
+                    "try again in a few minutes; the node does that by itself, except for a test"
+                )
             case .certificate:
                 ("the mail server's certificate is not trusted", "use the name that is in its certificate")
             case .login:

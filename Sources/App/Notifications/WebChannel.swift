@@ -34,7 +34,7 @@ struct WebChannel: MessageChannel {
     /// and that alone tells it.
     func beat(isWell: Bool, text: String) async throws {
         let address = try address()
-        let end = address.firstIndex(of: "?") ?? address.endIndex
+        let end = address.firstIndex(where: "?#".contains) ?? address.endIndex
         let path = address[..<end]
         let failing = "\(path.hasSuffix("/") ? path.dropLast() : path)/fail\(address[end...])"
         try await post(
@@ -67,11 +67,16 @@ struct WebChannel: MessageChannel {
             let level = message.isLoss ? "urgent" : message.isBad ? "high" : "default"
             let headers =
                 Self.headers("text/plain; charset=utf-8")
-                + ["Title: \(message.title)", "Priority: \(level)"]
+                + ["Title: \(Self.ntfyHeader(message.title))", "Priority: \(level)"]
                 + (secret.map { ["Authorization: Bearer \($0)"] } ?? [])
             let body = message.body(.current, bytesMax: Self.ntfyBytesMax)
             return WebRequest(to: address, headers: headers, body: Array(body.utf8))
         }
+    }
+
+    /// ntfy reads UTF-8, and also decodes the encoded words of mail.
+    private static func ntfyHeader(_ text: String) -> String {
+        MailChannel.looksEncoded(text) ? MailChannel.encoded(text).replacing("\n", with: "") : text
     }
 
     private static func headers(_ type: String) -> [String] {
@@ -80,10 +85,7 @@ struct WebChannel: MessageChannel {
 
     private func post(_ request: WebRequest) async throws {
         let answer: WebAnswer
-        do { answer = try await client.post(request) } catch {
-            throw Failure(
-                .failed, "cannot reach the server: \(error)", hint: "check the URL, and that the server is running")
-        }
+        do { answer = try await client.post(request) } catch { throw Self.failure(error) }
         guard !(200..<300).contains(answer.status) else { return try Self.requireCounted(answer) }
         let said = answer.text.split(separator: "\n").first.map { ": \(SafeText.line(String($0.prefix(200))))" } ?? ""
         let failure = Failure(
@@ -92,6 +94,23 @@ struct WebChannel: MessageChannel {
                 ? "configure the URL that it redirects to" : "check the URL and secret_file")
         if answer.status < 400 || Self.generalFailures.contains(answer.status) { throw failure }
         throw MessageRefused(failure)
+    }
+
+    private static func failure(_ error: WebError) -> Failure {
+        switch error.cause {
+        case .connection:
+            Failure(.failed, "cannot reach the server: \(error)", hint: "check the URL, and that the server is running")
+        case .proxy:
+            Failure(.failed, "cannot reach the proxy: \(error)", hint: "check https_proxy and http_proxy")
+        case .certificate:
+            Failure(
+                .failed, "the server's certificate is not trusted: \(error)",
+                hint: "use the name that is in its certificate, and add its authority to this machine's")
+        case .silence:
+            Failure(
+                .failed, "the message was sent, but the server did not answer: \(error)",
+                hint: "check the server's log; the message may have arrived all the same")
+        }
     }
 
     /// healthchecks.io also answers a ping that it ignores with status 200, and gives the reason in the body.

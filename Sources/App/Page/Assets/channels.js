@@ -14,11 +14,12 @@ const KINDS = [["ntfy", "ntfy"], ["mail", "Email"], ["gotify", "Gotify"], ["webh
 function mailFields() {
   return [
     input("Email address", "target", { required: true, type: "email", multiple: true }),
-    select("Send through", "route", [["smtp", "A mail server, with STARTTLS"], ["smtps", "A mail server, with TLS from the start"], ["sendmail", "This machine's sendmail"]], "smtp"),
-    onlyIf("route", ["smtp", "smtps"],
+    select("Send through", "route", [["smtp", "A mail server, with STARTTLS"], ["smtps", "A mail server, with TLS from the start"], ["relay", "A relay on your own network, without TLS"], ["sendmail", "This machine's sendmail"]], "smtp"),
+    onlyIf("route", ["smtp", "smtps", "relay"],
       h("div.columns", {}, input("Server", "server", { required: true, placeholder: "mail.example" }),
-        input("Port", "port", { type: "number", min: 1, max: 65535 }, "If empty, 587 for STARTTLS and 465 for TLS.")),
-      h("div.columns", {}, input("User name", "user"), input("Mail password", "secret", { type: "password", autocomplete: "new-password" })),
+        input("Port", "port", { type: "number", min: 1, max: 65535 }, "If empty, 587 for STARTTLS, 465 for TLS and 25 for a relay.")),
+      onlyIf("route", ["smtp", "smtps"],
+        h("div.columns", {}, input("User name", "user"), input("Mail password", "secret", { type: "password", autocomplete: "new-password" }))),
       input("Sender (optional)", "from", { type: "email" })),
   ];
 }
@@ -27,8 +28,10 @@ function mailFields() {
 function serverValues(answers) {
   const [route, server] = [answers.text("route"), answers.text("server")];
   if (!server) return {};
-  const port = answers.text("port") || (route === "smtp" ? 587 : 465);
-  return { smtp: [`${route}://${server}:${port}`], smtp_user: [answers.text("user")].filter(Boolean), mail_from: [answers.text("from")].filter(Boolean) };
+  const port = answers.text("port") || { smtp: 587, smtps: 465, relay: 25 }[route];
+  const sender = { mail_from: [answers.text("from")].filter(Boolean) };
+  if (route === "relay") return { smtp: [`smtp://${server}:${port}`], smtp_tls: ["false"], ...sender };
+  return { smtp: [`${route}://${server}:${port}`], smtp_user: [answers.text("user")].filter(Boolean), ...sender };
 }
 
 /** @type {(name: string) => Promise<void>} */
