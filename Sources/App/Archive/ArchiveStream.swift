@@ -22,6 +22,8 @@ final class ArchiveStream {
     private let utf8 = quloud_utf8_locale()
     /// The size of the current member's content, and how much of it has been written.
     private var content: (size: Int64, written: Int64) = (0, 0)
+    /// Where the current member's last data ends; only a hole follows.
+    private var dataEnd: Int64 = 0
 
     /// GNU tar expects the data of a sparse member in whole blocks.
     private static let blockSize: Int64 = 512
@@ -76,7 +78,7 @@ final class ArchiveStream {
         defer { archive_entry_free(raw) }
         let previous = uselocale(utf8)
         defer { uselocale(previous) }
-        let shown = format == .zip ? Self.unicode(name) : name
+        let shown = format == .zip ? ZipName.path(name) : name
         Self.withText(shown) { archive_entry_set_pathname(raw, $0) }
         var names = XattrNames()
         Self.describe(status.entry.attributes, in: raw, &names)
@@ -85,6 +87,7 @@ final class ArchiveStream {
         archive_entry_set_size(raw, content.size)
         if let link { Self.withText(link) { archive_entry_set_hardlink(raw, $0) } }
         let blocks = status.blocks(of: Self.blockSize)
+        dataEnd = min(blocks.last?.upperBound ?? 0, content.size)
         if content.size > 0, blocks != [0..<content.size] {
             for block in blocks.isEmpty ? [content.size..<content.size] : blocks {
                 archive_entry_sparse_add_entry(raw, block.lowerBound, block.upperBound - block.lowerBound)
@@ -106,15 +109,26 @@ final class ArchiveStream {
 
     /// Adds a member that no snapshot has.
     func add(_ text: String, named name: String) throws(Errno) {
+        try beginOwn(named: name, size: Int64(text.utf8.count))
+        try append(Array(text.utf8)[...])
+    }
+
+    /// Ends an archive that cannot be finished so that its reader fails: tar takes an end between two members for the
+    /// proper one. A zip archive lacks its directory.
+    func breakOff() throws(Errno) {
+        guard format == .tar, content.written >= dataEnd else { return }
+        try beginOwn(named: "quloud-archive-is-incomplete", size: 1)
+    }
+
+    private func beginOwn(named name: String, size: Int64) throws(Errno) {
         try fillHole(upTo: content.size)
         guard let raw = archive_entry_new() else { throw Errno(ENOMEM, "make an entry of an archive") }
         defer { archive_entry_free(raw) }
-        content = (Int64(text.utf8.count), 0)
+        (content, dataEnd) = ((size, 0), size)
         archive_entry_set_pathname(raw, name)
         archive_entry_set_mode(raw, S_IFREG | 0o644)
         archive_entry_set_size(raw, content.size)
         try check(archive_write_header(archive, raw))
-        try append(Array(text.utf8)[...])
     }
 
     /// Writes a part of a large hole, because a zip archive grows with it.
@@ -184,16 +198,6 @@ final class ArchiveStream {
     private func check(_ status: Int32) throws(Errno) { if status < ARCHIVE_WARN { throw failure } }
 
     private var failure: Errno { Errno(archive_errno(archive), "write the archive") }
-
-    /// Desktops cannot extract names that are not UTF-8. Their bytes are spelled out, so that two names stay different.
-    private static func unicode(_ path: [UInt8]) -> [UInt8] {
-        let names = path.split(separator: UInt8(ascii: "/")).map { name in
-            String(validating: name, as: UTF8.self)
-                ?? name.map { $0 < 0x80 ? String(UnicodeScalar($0)) : "%" + String($0, radix: 16, uppercase: true) }
-                .joined()
-        }
-        return Array(names.joined(separator: "/").utf8)
-    }
 
     private static func withText(_ bytes: [UInt8], _ body: (UnsafePointer<CChar>) -> Void) {
         (bytes + [0]).withUnsafeBufferPointer { buffer in

@@ -15,6 +15,9 @@ struct FolderArchive {
     /// Entries that the format cannot represent.
     private(set) var omitted = 0
     private var firstOmitted: [String] = []
+    /// Entries that a zip archive has under another name.
+    private var renamed = 0
+    private var firstRenamed: [String] = []
 
     init(_ format: ArchiveFormat, named name: [UInt8]) throws(Errno) {
         (stream, self.name) = (try ArchiveStream(format), name)
@@ -47,8 +50,18 @@ struct FolderArchive {
             let text = "A zip archive cannot hold pipes, sockets or devices. This one lacks \(omitted), such as:"
             try stream.add(([text] + firstOmitted + [""]).joined(separator: "\r\n"), named: "quloud-left-out.txt")
         }
+        if renamed > 0 {
+            let text = "Desktops would misread some names. This archive spells \(renamed) with %XX for a byte, such as:"
+            try stream.add(([text] + firstRenamed + [""]).joined(separator: "\r\n"), named: "quloud-renamed.txt")
+        }
         try stream.finish()
         try await take(stream.take())
+    }
+
+    /// For a reader that never learns of the error, behind a pipe or a proxy.
+    func breakOff(_ take: SnapshotDump.Take) async {
+        try? stream.breakOff()
+        try? await take(stream.take())
     }
 
     private func repeatContent(
@@ -74,9 +87,10 @@ struct FolderArchive {
         wantsContent = false
         if case .special(let special) = entry.kind, special == .socket || stream.format == .zip {
             omitted += 1
-            if omitted <= 100 { firstOmitted.append(String(decoding: member, as: UTF8.self)) }
+            if omitted <= 100 { firstOmitted.append(PathText.text(member)) }
             return
         }
+        if stream.format == .zip { noteSpelling(of: member) }
         var link: [UInt8]?
         if stream.format == .tar, let original = entry.original {
             link = top.contains(original) ? self.member(original, below: top) : standIns[original]
@@ -84,6 +98,13 @@ struct FolderArchive {
         }
         try stream.begin(status, named: member, linkedTo: link)
         wantsContent = entry.kind == .file && link == nil
+    }
+
+    private mutating func noteSpelling(of member: [UInt8]) {
+        let spelled = ZipName.path(member)
+        guard spelled != member else { return }
+        renamed += 1
+        if renamed <= 100 { firstRenamed.append(PathText.text(spelled)) }
     }
 
     private func member(_ path: TreePath, below top: TreePath) -> [UInt8] {

@@ -95,8 +95,14 @@ package struct SnapshotDump: Sendable {
     func write(into archive: inout FolderArchive, _ take: Take) async throws {
         var position: ContentsPage.Position?
         repeat {
-            let page = try await page(from: position)
-            try await archive.add(page, of: self, take)
+            let page: ContentsPage
+            do {
+                page = try await self.page(from: position)
+                try await archive.add(page, of: self, take)
+            } catch {
+                await archive.breakOff(take)
+                throw error
+            }
             position = page.next
             if !archive.wantsContent { position?.offset = nil }
         } while position != nil
