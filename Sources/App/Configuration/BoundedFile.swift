@@ -49,9 +49,10 @@ package struct FileReadError: Error, Sendable, Equatable, CustomStringConvertibl
         case .system(EACCES), .system(EPERM): "give this user read permission, or run quloud as a user that has it"
         case .system: "check the path and the disk"
         case .notRegular, .tooLarge: "check that this is the right file"
-        case .openToOthers: "chmod 600 \(path)"
+        case .openToOthers: "chmod 600 \(Wording.argument(path))"
         case .foreignOwner: "change the file's owner to root or to the user that runs quloud"
-        case .notOfRoot: "run the command from another folder, or pass `--config \(path)` if you trust the file"
+        case .notOfRoot:
+            "run the command from another folder, or pass `--config \(Wording.argument(path))` if you trust the file"
         case .empty: "put the secret in the file, or specify another file"
         }
     }

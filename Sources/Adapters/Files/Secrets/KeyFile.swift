@@ -64,13 +64,13 @@ package enum KeyFile {
         guard status.user == user || status.user == 0 else {
             throw KeyFileError(
                 .insecure, "key file \(path.text) belongs to user \(status.user)",
-                hint: "find out who created it, then run `chown \(user) \(path.text)`")
+                hint: "find out who created it, then run `chown \(user) \(Wording.argument(path.text))`")
         }
         guard status.permissions & 0o077 == 0 else {
             throw KeyFileError(
                 .insecure,
                 "key file \(path.text) is accessible to other users (mode 0\(String(status.permissions, radix: 8)))",
-                hint: "chmod 600 \(path.text)")
+                hint: "chmod 600 \(Wording.argument(path.text))")
         }
     }
 

@@ -198,7 +198,7 @@ final class PageHost: Sendable {
         guard token.utf8.count >= 32 else {
             throw Failure(
                 .usage, "the token in \(configuration.tokenFile) is shorter than 32 characters",
-                hint: "generate a new one with `openssl rand -hex 32 > \(configuration.tokenFile)`")
+                hint: "generate a new one with `openssl rand -hex 32 > \(Wording.argument(configuration.tokenFile))`")
         }
         return SHA256.hash(Array(token.utf8))
     }

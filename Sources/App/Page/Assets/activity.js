@@ -1,7 +1,7 @@
 // What the node is doing, and what it has done.
 import { get } from "./api.js";
 import { button, start } from "./dialogs.js";
-import { address, badge, card, h, heading, more, prose, quiet, row, table } from "./dom.js";
+import { address, advice, badge, card, h, heading, more, prose, quiet, row, table } from "./dom.js";
 import { bytes, count, date, relative } from "./format.js";
 import { later, live, overview } from "./state.js";
 
@@ -24,7 +24,7 @@ function running(title, text, share, operation) {
 function finished({ title, text, hint, hasProblem, isPartial, isCancelled, warnings, finishedAt = 0 }) {
   return h("li", {},
     h("h3", {}, title, " ", isCancelled ? badge("attention", "Stopped") : isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(Math.min(finishedAt, overview.now), overview.now))),
-    h("p.lines", {}, prose(text)), hint && h("p.hint", {}, prose(hint)),
+    h("p.lines", {}, prose(text)), hint && h("p.hint", {}, advice(hint)),
     warnings.length > 0 && more(`${count(warnings.length, "warning")} from ${title}`, h("ul.list", {}, warnings.map((line) => h("li", {}, line)))));
 }
 

@@ -3,6 +3,7 @@
 const SVG = new Set(["svg", "path", "circle", "rect", "line", "text", "title", "g"]);
 // Control characters, and those that reverse the direction of the text around them.
 const MISLEADING = /[^\P{Cc}\n\t]|[\u202a-\u202e\u2066-\u2069]/gu;
+const COMMAND = /(?<![^\s(])`([^`]+)`(?![^\s.,;:)])/u;
 
 /** @type {(text: string) => string} */
 function visible(text) {
@@ -43,15 +44,25 @@ export function quiet(...children) {
 }
 
 /**
- * A message of the node as a sentence, with what it puts between backticks as code.
+ * A message of the node as a sentence. It may name files, so nothing in it is markup.
  * If it begins with `name`, that keeps its case.
- * @type {(text: string, name?: string) => Child}
+ * @type {(text: string, name?: string) => string}
  */
 export function prose(text, name) {
-  if (text.startsWith("quloud ")) return h("code", {}, text);
-  const capital = !(name && text.startsWith(name)) && /^\p{L}+(\s|$)/u.test(text) ? text[0].toUpperCase() + text.slice(1) : text;
-  const parts = (/[\p{L}\p{N})`]$/u.test(text) ? `${capital}.` : capital).split("`");
-  return parts.length % 2 ? parts.map((part, index) => (index % 2 ? h("code", {}, part) : part)) : text;
+  const isWord = !(name && text.startsWith(name)) && !text.startsWith("quloud ") && /^\p{L}+(\s|$)/u.test(text);
+  const capital = isWord ? text[0].toUpperCase() + text.slice(1) : text;
+  return /[\p{L}\p{N})`]$/u.test(text) ? `${capital}.` : capital;
+}
+
+/**
+ * A hint of the node as a sentence, with its commands as code. The node escapes the backticks of their arguments.
+ * @type {(text: string) => Child}
+ */
+export function advice(text) {
+  if (text.startsWith("quloud ") && !text.includes("`")) return h("code", {}, text);
+  const parts = prose(text).split(COMMAND);
+  if (parts.some((part) => part.includes("`"))) return prose(text);
+  return parts.map((part, index) => (index % 2 ? h("code", {}, part) : part));
 }
 
 /**
@@ -90,7 +101,7 @@ export function notice(tone, ...children) {
 
 /** @type {(problem: Problem) => HTMLElement} */
 export function problemBox({ message, hint }) {
-  return h("div.notice.loss", { role: "alert" }, h("p", {}, prose(message)), hint && h("p.hint", {}, prose(hint)));
+  return h("div.notice.loss", { role: "alert" }, h("p", {}, prose(message)), hint && h("p.hint", {}, advice(hint)));
 }
 
 /** @type {(pairs: ([string, Child] | false | undefined)[]) => HTMLElement} */

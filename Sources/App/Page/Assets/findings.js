@@ -1,6 +1,6 @@
 // Each finding with the buttons that deal with it.
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
-import { address, h, prose, row } from "./dom.js";
+import { address, advice, h, prose, row } from "./dom.js";
 import { icon } from "./icons.js";
 import { restoreEverythingButton } from "./restoring.js";
 import { applied } from "./saving.js";
@@ -100,5 +100,5 @@ export function findingView(finding) {
   const buttons = access.isSignedIn ? remedies.map((remedy) => remedy(about, finding)).filter(Boolean) : [];
   // A hint that is only the command behind the button would say the same twice.
   const isSaid = buttons.length > 0 && /^(quloud |run `quloud|to refuse, run)/.test(hint);
-  return findingLine(SEVERITIES[severity][0], prose(text, about), hint && !isSaid && prose(hint), buttons);
+  return findingLine(SEVERITIES[severity][0], prose(text, about), hint && !isSaid && advice(hint), buttons);
 }

@@ -3,7 +3,7 @@ import { recentEvents, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { button, show, start } from "./dialogs.js";
 import { addStoreButtons } from "./disks.js";
-import { address, card, h, more, notice, prose, quiet, row, table } from "./dom.js";
+import { address, advice, card, h, more, notice, quiet, row, table } from "./dom.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, friendName } from "./format.js";
 import { icon } from "./icons.js";
@@ -92,7 +92,7 @@ async function forecast(lost) {
   return [
     report.offlineHolders.length > 0 && notice("attention", `Also counted as lost, because they are offline: ${report.offlineHolders.join(", ")}.`),
     report.backups.some((backup) => backup.blockedFiles) && notice("attention",
-      `Without the broker host, this machine has no lasting link to ${report.unreachableHolders?.join(", ")}. `, prose(report.remedy ?? "")),
+      `Without the broker host, this machine has no lasting link to ${report.unreachableHolders?.join(", ")}. `, advice(report.remedy ?? "")),
     h("ul.list.findings", {}, backups, report.logs.map((log) => findingLine("loss", `Events of the log ${log} would be lost.`, null)),
       report.keys.map((key) => findingLine("loss", `${key.person} could not obtain the key to ${key.vault}.`, null))),
     report.losesMachine && quiet("Changes made since these snapshots would be lost too."),

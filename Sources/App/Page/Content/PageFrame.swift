@@ -15,7 +15,7 @@ enum PageFrame {
 
     /// The script waits for the node. A Refresh header would not do: it reloads no address that has a fragment.
     static func waiting(_ reason: Failure) -> HTML {
-        html("<h1>\(reason.message.sentence.withCode)</h1>\n<p>\((reason.hint ?? "").sentence.withCode)</p>")
+        html("<h1>\(reason.message.sentence)</h1>\n<p>\((reason.hint ?? "").sentence.withCode)</p>")
     }
 
     /// Addresses are relative, so that a reverse proxy can serve it below any path.
@@ -48,7 +48,7 @@ enum PageFrame {
         """
         <!DOCTYPE html>
         <html lang="en"><head><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Quloud</title></head>
-        <body><h1>\(reason.message.sentence.withCode)</h1><p>\((reason.hint ?? "").sentence.withCode)</p></body></html>
+        <body><h1>\(reason.message.sentence)</h1><p>\((reason.hint ?? "").sentence.withCode)</p></body></html>
 
         """
     }

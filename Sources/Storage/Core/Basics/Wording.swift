@@ -45,11 +45,13 @@ package enum Wording {
             scalar.properties.isAlphabetic || ("0"..."9").contains(scalar) || "-_.:@+=/".unicodeScalars.contains(scalar)
         }
         guard name.isEmpty || !scalars.allSatisfy(isBare) else { return name }
-        guard scalars.contains(where: { $0.properties.generalCategory == .control }) else {
+        // A backtick would end the command in the message around it.
+        func needsEscape(_ scalar: Unicode.Scalar) -> Bool { !scalar.isPlain || scalar == "`" }
+        guard scalars.contains(where: needsEscape) else {
             return "'" + scalars.map { $0 == "'" ? "'\\''" : String($0) }.joined() + "'"
         }
         let escaped = scalars.map { scalar in
-            guard scalar.properties.generalCategory == .control || scalar == "'" || scalar == "\\" else {
+            guard needsEscape(scalar) || scalar == "'" || scalar == "\\" else {
                 return String(scalar)
             }
             return scalar.utf8.map { "\\x" + String(Int($0) + 256, radix: 16).dropFirst() }.joined()
