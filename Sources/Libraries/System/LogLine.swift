@@ -32,7 +32,7 @@ struct LogLine {
         guard message.unicodeScalars.contains(where: { $0.properties.generalCategory == .control }) else {
             return message
         }
-        return String(JSONValue.string(message).text.dropFirst().dropLast())
+        return String(withoutC1(JSONValue.string(message).text).dropFirst().dropLast())
     }
 
     /// A value as one word; in double quotes where it is not plainly one.
@@ -41,7 +41,14 @@ struct LogLine {
         let isPlain = text.utf8.allSatisfy {
             $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "=")
         }
-        return isPlain && !text.isEmpty ? text : value.text
+        return isPlain && !text.isEmpty ? text : withoutC1(value.text)
+    }
+
+    /// JSON permits the controls from U+0080 to U+009F, which terminals obey.
+    private static func withoutC1(_ json: String) -> String {
+        json.unicodeScalars.map {
+            (0x80..<0xA0).contains($0.value) ? "\\u00" + String($0.value, radix: 16) : String($0)
+        }.joined()
     }
 
     private static func now() -> timespec {

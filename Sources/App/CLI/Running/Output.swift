@@ -19,12 +19,17 @@ struct Output: Sendable {
 
     /// A result: one JSON object on a line of its own with `--json`, else the text.
     func result(_ json: @autoclosure () -> JSONValue, text: @autoclosure () -> String) {
-        write(options.json ? json().text : text())
+        write(options.json ? json().text : SafeText.withoutC1(text()))
     }
 
     /// The same for a report, with its fields sorted by name.
     func result(_ report: some Encodable, text: @autoclosure () -> String) {
-        write(options.json ? JSONLine.text(report) : text())
+        write(options.json ? JSONLine.text(report) : SafeText.withoutC1(text()))
+    }
+
+    /// The same where a program reads the text, which stays exact.
+    func result(_ report: some Encodable, data: @autoclosure () -> String) {
+        write(options.json ? JSONLine.text(report) : data())
     }
 
     /// Reports of one kind: a line of JSON for each, or a text for all.
@@ -35,7 +40,7 @@ struct Output: Sendable {
 
     /// Text for people; nothing with `--json`.
     func text(_ text: String) {
-        if !options.json { write(text) }
+        if !options.json { write(SafeText.withoutC1(text)) }
     }
 
     private func write(_ text: String) {
@@ -43,11 +48,11 @@ struct Output: Sendable {
     }
 
     /// A line about the work, to standard error as it is.
-    func side(_ line: String) { error(line + "\n") }
+    func side(_ line: String) { error(SafeText.withoutC1(line) + "\n") }
 
     /// Something worth knowing that is no result. Silent with `--quiet` and `--json`.
     func note(_ text: @autoclosure () -> String) {
-        if !options.quiet, !options.json { error(text() + "\n") }
+        if !options.quiet, !options.json { side(text()) }
     }
 
     /// Something that is probably a mistake, but stops nothing. Silent with `--json`.
@@ -55,7 +60,7 @@ struct Output: Sendable {
 
     /// A detail that only `--verbose` asks for.
     func detail(_ text: @autoclosure () -> String) {
-        if options.verbosity > 0, !options.json { error(text() + "\n") }
+        if options.verbosity > 0, !options.json { side(text()) }
     }
 
     /// One without a message has been told already.

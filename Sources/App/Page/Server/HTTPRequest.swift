@@ -32,7 +32,8 @@ package struct HTTPRequest: Sendable, Equatable {
             // Forms write spaces as plus signs.
             let value = pair.dropFirst().joined().replacing("+", with: " ")
             guard let name = PercentText.bytes(pair[0]), let value = PercentText.bytes(value) else { return nil }
-            query[String(decoding: name, as: UTF8.self)] = value
+            guard let name = String(validating: name, as: UTF8.self) else { return nil }
+            query[name] = value
         }
     }
 
@@ -40,6 +41,11 @@ package struct HTTPRequest: Sendable, Equatable {
     package var place: [String] { path.map { String(validating: $0, as: UTF8.self) ?? "\u{FFFD}" } }
 
     package func text(_ name: String) -> String? { query[name].flatMap { String(validating: $0, as: UTF8.self) } }
+
+    /// A parameter that should be text, and is not UTF-8. Only paths may be any bytes.
+    var undecodableParameter: String? {
+        query.keys.sorted().first { !["path", "after"].contains($0) && text($0) == nil }
+    }
 }
 
 /// Bytes as they stand in addresses.

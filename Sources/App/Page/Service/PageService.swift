@@ -80,6 +80,11 @@ package struct PageService: Sendable {
     ]
 
     private func route(_ request: HTTPRequest, at door: Door) async throws -> HTTPResponse {
+        if let name = request.undecodableParameter {
+            throw Failure(
+                .usage, "the parameter \"\(name.plain(sizeMax: 64))\" is not UTF-8",
+                hint: "encode it as UTF-8; in a search, * stands for bytes of another encoding")
+        }
         let place = request.place
         if let route = DataRoute(request) {
             if let refusal = refusal(of: request, to: route) { return refusal }

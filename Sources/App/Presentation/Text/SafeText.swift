@@ -16,7 +16,15 @@ package enum SafeText {
         return result
     }
 
-    /// The same for each line of a text.
+    /// For a finished text with its own line ends and colours. Names may hold the controls from U+0080 to U+009F, which
+    /// terminals obey.
+    package static func withoutC1(_ text: String) -> String {
+        func isC1(_ scalar: Unicode.Scalar) -> Bool { (0x80..<0xA0).contains(scalar.value) }
+        guard text.unicodeScalars.contains(where: isC1) else { return text }
+        return text.unicodeScalars.map { isC1($0) ? line(String($0)) : String($0) }.joined()
+    }
+
+    /// As `line`, for each line of a text.
     package static func lines(_ text: String, indent: String = "") -> String {
         text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).map { indent + line(String($0)) }
             .joined(separator: "\n")

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudSystem
 
 /// A line of input without its line end, or a part of a line that is too long to be held at once.
@@ -34,9 +35,12 @@ package struct InputLine: Sendable, Equatable {
     }
 
     /// The line as `{"text": …}`. If that is too long for one event, there are several, and all but the last have
-    /// `"continues": true`.
+    /// `"continues": true`. JSON is UTF-8, so a line in another encoding has its bytes in "base64" too.
     package func plainEvents() throws(EventFault) -> [EventText] {
         var fields = [JSONValue.Field("text", .string(String(decoding: bytes, as: UTF8.self)))]
+        if String(validating: bytes, as: UTF8.self) == nil {
+            fields.append(JSONValue.Field("base64", .string(Base64.encode(bytes))))
+        }
         if continues { fields.append(JSONValue.Field("continues", .bool(true))) }
         let text = JSONValue.object(fields).text.utf8
         guard text.count > EventText.countMax else { return [try EventText(text)] }

@@ -26,6 +26,6 @@ extension MetricsCommand {
     func run(_ session: Session) async throws {
         let report = try await session.perform(StatusRequest()).examined(.current)
         let text = report.metrics(version: QuloudVersion.text)
-        session.output.result(["metrics": .string(text)], text: text)
+        session.output.result(["metrics": text], data: text)
     }
 }

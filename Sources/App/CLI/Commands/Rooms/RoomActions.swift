@@ -56,7 +56,7 @@ struct RoomResultCommand: Command {
         try session.requireOneFormat(isCSV: isCSV)
         let target = try proof.map(session.newFile)
         let report = try await session.perform(RoomResultRequest(room)).get()
-        session.output.result(report, text: isCSV ? report.csv : report.text)
+        session.output.result(report, data: isCSV ? report.csv : SafeText.withoutC1(report.text))
         if let target { try QuloudNode.writeDocument(await Self.proof(of: report, session), to: target) }
         try session.conclude(report.shortfall)
     }
@@ -100,7 +100,8 @@ struct VerifyRoomCommand: Command {
         for receipt in receipts { try transcript.require(receipt) }
         var report = try RoomResultReport(transcript)
         report.receiptsChecked = receipts.count
-        session.output.result(report, text: isCSV ? report.csv : "the proof is valid\n" + report.text)
+        session.output.result(
+            report, data: isCSV ? report.csv : "the proof is valid\n" + SafeText.withoutC1(report.text))
         if card == nil {
             session.output.note("anybody can make a room: compare the organiser's words, or add --organiser CARD")
         }
