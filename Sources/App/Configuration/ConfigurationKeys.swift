@@ -58,13 +58,13 @@ extension ConfigurationKey {
             "node", "label", \.node.label,
             """
             The node's failure domain, such as a site or a power circuit. Owners spread the replicas of a chunk over \
-            different labels, and choose holders with their own label last. At most 64 characters; empty means no \
+            different labels, and choose holders with their own label last. At most 64 bytes of UTF-8; empty means no \
             label.
             """,
             check: ConfigurationCheck.label),
         .text(
             "node", "region", \.node.region,
-            "The node's approximate location, shown to owners that store data on it. At most 64 characters.",
+            "The node's approximate location, shown to owners that store data on it. At most 64 bytes.",
             check: ConfigurationCheck.label),
         .text(
             "node", "daily_hour", \.node.dailyHour,

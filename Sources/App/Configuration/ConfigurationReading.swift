@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudServices
 
 /// What is wrong with a value; the caller knows where it stood.
@@ -99,15 +100,30 @@ extension ConfigurationKey {
         case (.bytes, .string(let text)): return [ByteSize.doubt(about: text)].compactMap(\.self)
         case (.rates, .string(let text)): return RateRule.doubt(about: text).map { ["\(quoted(text)) \($0)"] } ?? []
         case (.duration, .string(let text)):
-            guard case .duration(let usual) = defaultValue, usual >= .seconds(3 * 86_400) else { return [] }
+            guard mayLastMonths else { return [] }
             return DurationText.ambiguity(of: text).map { ["read as minutes, but " + $0] } ?? []
         case (.text, .string(let text)) where name == "keep.within":
             return DurationText.ambiguity(of: text).map { ["nothing is forgotten, because " + $0] } ?? []
+        case (.text, .string(let text)) where ["node.label", "node.region"].contains(path):
+            // No error: earlier versions counted characters.
+            guard text.utf8.count > Limits.labelSizeMax else { return [] }
+            return ["is longer than \(Limits.labelSizeMax) bytes, so only \(quoted(text.asLabel)) counts; shorten it"]
         case (.text, .string(let text)) where path == "broker.public_host":
             // No error: earlier versions start with any value, and an upgrade must not stop a broker host.
             return ConfigurationCheck.publicHost(text).map { ["ignored, because \(quoted(text)) \($0)"] } ?? []
         default: return []
         }
+    }
+
+    /// Whether "6m" could mean months for this key.
+    private var mayLastMonths: Bool {
+        guard case .duration(let usual) = defaultValue else { return false }
+        return usual >= .seconds(3 * 86_400)
+    }
+
+    /// A duration as this key reads it back without a doubt.
+    func spelling(of duration: Duration) -> String {
+        mayLastMonths ? DurationText.unambiguousText(duration) : DurationText.text(duration)
     }
 
     private func checkedPath(_ text: String) throws(ValueProblem) -> String {

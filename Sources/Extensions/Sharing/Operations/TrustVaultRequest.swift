@@ -41,7 +41,7 @@ package struct TrustVaultRequest: Operation {
         // Nodes give themselves labels: where friends have names, only these count.
         let known = node.friends.roster == nil ? try await service.context.catalog.nodes() : []
         return try trustees.map { name in
-            let labelled = known.filter { $0.label == name }
+            let labelled = known.filter { $0.label == name.asLabel }
             guard
                 let one = node.friends.node(called: name) ?? NodeID(hex: name)
                     ?? (labelled.count == 1 ? labelled[0].id : nil)

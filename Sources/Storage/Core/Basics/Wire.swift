@@ -155,7 +155,7 @@ package struct WireReader {
 
 extension String {
     /// As it travels, so that what a node signs is what others read.
-    var asLabel: String { plain(sizeMax: Limits.labelSizeMax) }
+    package var asLabel: String { plain(sizeMax: Limits.labelSizeMax) }
 
     /// Without control characters, and cut to so many bytes between characters.
     package func plain(sizeMax: Int) -> String {

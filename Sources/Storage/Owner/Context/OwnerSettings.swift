@@ -61,7 +61,8 @@ package struct OwnerSettings: Sendable {
     /// Identifies this machine, as in `StoreState.bucketMachine`.
     package var machine: Bytes32?
     /// This machine's failure-domain label; empty for none. Holders with the same label are at this site.
-    package var site = ""
+    /// It is cut as theirs are on the way.
+    package var site = "" { didSet { site = site.asLabel } }
     /// The most copies that any backup set asks for.
     package var strongestCopies = 0
     package init() {}

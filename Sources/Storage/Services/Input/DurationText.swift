@@ -65,4 +65,10 @@ package enum DurationText {
         guard let (length, name) = unit else { return "\(seconds)s" }
         return "\(seconds / length)\(name)"
     }
+
+    /// The same with "min" for "m", where `ambiguity` applies.
+    package static func unambiguousText(_ duration: Duration) -> String {
+        let short = text(duration)
+        return short.hasSuffix("m") ? short + "in" : short
+    }
 }

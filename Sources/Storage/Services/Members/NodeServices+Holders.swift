@@ -35,7 +35,7 @@ extension NodeServices {
         }
         let prefix = name.trimmingPrefix(Strangers.namePrefix)
         let known = try await owner().context.catalog.nodes()
-        let labelled = known.filter { !name.isEmpty && $0.label == name }
+        let labelled = known.filter { !name.isEmpty && $0.label == name.asLabel }
         let found =
             labelled.isEmpty ? known.filter { prefix.count >= 4 && $0.id.description.hasPrefix(prefix) } : labelled
         guard !found.isEmpty else {

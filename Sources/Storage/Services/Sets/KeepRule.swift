@@ -36,10 +36,7 @@ package struct KeepRule: Codable, Sendable, Equatable {
     }
 
     /// "6m" would read as months to a restic user.
-    private var withinText: String {
-        let text = DurationText.text(within)
-        return text.hasSuffix("m") ? text + "in" : text
-    }
+    private var withinText: String { DurationText.unambiguousText(within) }
 
     package struct Verdict: Sendable, Equatable {
         package let snapshot: Snapshot

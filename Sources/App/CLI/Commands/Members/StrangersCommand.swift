@@ -107,7 +107,7 @@ struct StrangersCommand: Command {
                 session.output.note(edited.effect)
             } else if changes["notice"] == "0s" {
                 _ = try await session.edit {
-                    try write(["notice": DurationText.text(before.strangers.notice)], to: &$0, session)
+                    try write(["notice": DurationText.unambiguousText(before.strangers.notice)], to: &$0, session)
                 }
             }
         }
