@@ -15,7 +15,7 @@ package struct SettingReport: Encodable, Sendable {
         toml = key.text(value)
         switch (key.kind, value) {
         case (.bytes, .number(let bytes)): values = [ByteSize.text(bytes)]
-        case (_, .duration(let duration)): values = [DurationText.text(duration)]
+        case (_, .duration(let duration)): values = [key.spelling(of: duration)]
         case (_, .text(let text)): values = [text]
         case (_, .list(let list)): values = list
         default: values = [toml]

@@ -110,7 +110,7 @@ extension ConfigurationKey {
         case (_, .text(let text)): TOMLText.quote(text)
         case (_, .flag(let flag)): String(flag)
         case (_, .number(let number)): String(number)
-        case (_, .duration(let duration)): TOMLText.quote(DurationText.text(duration))
+        case (_, .duration(let duration)): TOMLText.quote(spelling(of: duration))
         case (_, .list(let list)): TOMLText.list(list)
         }
     }

@@ -95,7 +95,7 @@ enum ConfigCommand: Command {
             return session.output.list(all, text: lines.joined(separator: "\n"))
         }
         let setting = SettingReport(try ConfigurationKey.find(name, among: ConfigurationKey.all), in: configuration)
-        session.output.result(setting, text: setting.values.joined(separator: "\n"))
+        session.output.result(setting, data: setting.values.joined(separator: "\n"))
     }
 
     private func set(_ typed: [(name: String, words: [String]?)], _ session: Session) async throws {
