@@ -35,7 +35,7 @@ quloud_test_packages+=(curl openssl gcc)
 # Programs whose repositories are migrated.
 quloud_test_packages+=(restic borgbackup python3-pyfuse3)
 # What goes into the archive and the image, and the engine that tries the image.
-quloud_bundle_packages=(ca-certificates tzdata busybox-static binutils)
+quloud_bundle_packages=(ca-certificates tzdata busybox-static binutils cmark-gfm)
 quloud_container_packages=(podman podman-compose runc catatonit netavark aardvark-dns iptables iproute2 gcc)
 quloud_test_packages+=("${quloud_bundle_packages[@]}" "${quloud_container_packages[@]}")
 # What making a Debian package and rehearsing it needs.

@@ -32,7 +32,7 @@ OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
     "ArchiveTests": "Package/archive.py", "ImageTests": "Package/image.py",
     "BuildCacheTests": "Scripts/build_cache_tests.py", "RunnerTests": "Scripts/runner_tests.py",
-    "LintTests": "Scripts/lint_tests.py",
+    "LintTests": "Scripts/lint_tests.py", "ManualPageTests": "Package/manual_pages.py",
 }
 # No Swift test runs clusters or delegates in real processes. For the rest, the end-to-end suites cover the same code.
 SANITIZED = re.compile(r"HouseholdTests/(cluster-|takeover|delegate)")

@@ -15,6 +15,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+import manual_html
 import oci
 from sbom import package_of
 
@@ -112,6 +113,7 @@ class Bundle:
     def add_documents(self) -> None:
         share = self.folder / "share"
         shutil.copytree(ROOT / "docs", share / "docs")
+        manual_html.write(share / "manual")
         for name in "README.md", "CHANGELOG.md", "LICENSE", "node.example.toml":
             shutil.copyfile(ROOT / name, share / name)
         for page in json.loads(output(self.program, "help", "--json"))["manuals"]:

@@ -58,6 +58,7 @@ make_deb() {
     add_nats_server "$tree" "$nats"
     cp "$root"/{node.example.toml,CHANGELOG.md,README.md} "$tree/"
     cp -r "$root/docs/." "$tree/docs/"
+    python3 -B "$here/manual_html.py" "$tree/manual" || fail "cannot make the manual's HTML pages" "see above"
     local program=$tree/program/quloud page
     for page in $("$program" help --json | python3 -c 'import json, sys; print(*json.load(sys.stdin)["manuals"])'); do
         "$program" help --man "$page" >"$tree/man/$page"

@@ -70,6 +70,12 @@ class Browser:
             raise Failed(f"{method} {route} was answered with {status}: {text}")
         return json.loads(text) if text.strip() else None
 
+    def reads_the_manual(self) -> None:
+        request = json.dumps([self.scheme, self.place, self.host, "GET", "/manual/recovery.html", "", None])
+        inside = "nsenter", "--target", self.network, "--net"
+        status, text = json.loads(run(*inside, sys.executable, "-c", SEND, given=request, seconds=60))
+        expect(status == 200 and "recovery phrase" in text, "the web UI serves the manual", text[:300])
+
     def is_signed_in_to_a_node(self) -> bool:
         access = self.ask("access")
         return bool(access["isSetUp"] and access["hasPassword"] and access["isSignedIn"])
