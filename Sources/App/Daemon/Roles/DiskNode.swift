@@ -16,6 +16,7 @@ package struct DiskNode: Sendable {
 
     /// See `FolderOwnership`.
     package func takeOwnership() async throws {
+        try await requireNoOtherNode()
         if isThere { try await FolderOwnership.take(directory.path) }
     }
 
@@ -23,7 +24,7 @@ package struct DiskNode: Sendable {
     func openForExport(
         by member: NodeID, besides configuration: Configuration, note: @escaping @Sendable (Note) -> Void
     ) async throws -> (ExportDisk, close: @Sendable () async -> Void) {
-        let lock = try lock(for: "export")
+        let lock = try await lock(for: "export")
         let keys = try directory.nodeKeys()
         let opening = IndexOpening(directory: directory, log: note)
         let opened = try await opening.open()
@@ -52,7 +53,7 @@ package struct DiskNode: Sendable {
 
     /// What it kept, for another node to take over.
     func open() async throws -> ForeignStore {
-        let lock = try lock(for: "import")
+        let lock = try await lock(for: "import")
         let keys = try directory.nodeKeys()
         let blobs = try await FileBlobStore.open(Array((directory.path + "/blobs").utf8))
         return ForeignStore(keys: keys, blobs: blobs) { lock.close() }
@@ -60,7 +61,8 @@ package struct DiskNode: Sendable {
 
     var isThere: Bool { ProcessUser.owner(of: directory.nodeKey) != nil }
 
-    private func lock(for command: String) throws -> DirectoryLock {
+    private func lock(for command: String) async throws -> DirectoryLock {
+        try await requireNoOtherNode()
         guard isThere else {
             throw Failure(
                 .notFound, "no export found in \(directory.path)",
