@@ -27,6 +27,20 @@ package struct ConfigurationPaths: Sendable {
     package static let bucketDataDirectory = "/var/lib/quloud-bucket"
     package static let bucketFile = "/etc/quloud/bucket.toml"
 
+    /// The usual one of the packaged service that reads this file; nil if none does.
+    package static func dataDirectory(ofServiceWith file: String) -> String? {
+        let services = [
+            machineFile: machineDataDirectory, workerFile: workerDataDirectory, bucketFile: bucketDataDirectory,
+        ]
+        // The folder may be named through a link, a mount or `..`.
+        let slash = file.lastIndex(of: "/") ?? file.startIndex
+        var (given, usual) = (stat(), stat())
+        guard stat(String(file[..<slash]), &given) == 0, stat("/etc/quloud", &usual) == 0,
+            (given.st_dev, given.st_ino) == (usual.st_dev, usual.st_ino)
+        else { return services[file] }
+        return services["/etc/quloud" + file[slash...]]
+    }
+
     /// Whether commands for the node with this configuration need `sudo`. In a container they run as root anyway.
     package static func needsRoot(_ file: String) -> Bool {
         [machineFile, workerFile].contains(file) && !Container.isHere

@@ -8,25 +8,25 @@ extension Session {
     /// Root works on a node as the user to whom it belongs, or the node could not use what root leaves in its folder. Starts the program
     /// again then.
     func becomeUserOfNode() throws(Failure) {
-        guard ProcessUser.isRoot, let directory = directoryOfNode, let user = ProcessUser.owner(of: directory),
-            user != 0
-        else { return }
+        guard ProcessUser.isRoot, let user = userOfNode, user != 0 else { return }
         do {
             try ProcessUser.begin(as: user)
         } catch {
             throw Failure(
-                .failed, "cannot switch to the user that owns \(directory): \(error)",
+                .failed, "cannot switch to the node's user: \(error)",
                 hint: "in a container, grant the SETUID and SETGID capabilities")
         }
     }
 
-    /// nil where there is none, and none of the machine will be made.
-    private var directoryOfNode: String? {
-        if let loaded = try? existingNode() { return loaded.configuration.node.dataDirectory }
-        let file = try? existingFile()
-        if file == ConfigurationPaths.workerFile { return ConfigurationPaths.workerDataDirectory }
-        if file == ConfigurationPaths.bucketFile { return ConfigurationPaths.bucketDataDirectory }
-        return file == ConfigurationPaths.machineFile ? ConfigurationPaths.machineDataDirectory : nil
+    /// nil where there is no node, and none of the machine will be made.
+    private var userOfNode: UInt32? {
+        let named = { (try? existingNode())?.configuration.node.dataDirectory }
+        guard let file = try? existingFile(), let usual = ConfigurationPaths.dataDirectory(ofServiceWith: file) else {
+            return named().flatMap(ProcessUser.owner)
+        }
+        // A service can rewrite its own file.
+        let (author, directory) = ConfigurationAuthor.of(file, read: named)
+        return author.user(dataOwner: ProcessUser.owner(of: directory ?? usual), service: ProcessUser.owner(of: usual))
     }
 
     /// How the node with this configuration is started; nil in a container, where setup mode goes on as the node.
