@@ -35,6 +35,7 @@ import mounts
 import outages
 import own_buckets
 import own_stores
+import places
 import poor_paths
 import programs
 import questions
@@ -69,7 +70,7 @@ STORIES = {
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
     "jobs-host-off": jobs.host_off, "broker-crash": outages.broker_crash,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
-    "previous-links": versions.previous_links,
+    "previous-links": versions.previous_links, "places": places.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
@@ -80,7 +81,7 @@ SHORT_FORM = [
     "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
-    "restore-helper", "one-port", "broker-crash",
+    "restore-helper", "places", "one-port", "broker-crash",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -44,7 +44,7 @@ package enum MountTable {
         return found
     }
 
-    private static func content(of path: String) -> [UInt8] {
+    static func content(of path: String) -> [UInt8] {
         (try? FileDescriptor.open(Array(path.utf8), O_RDONLY).readToEnd(sizeMax: .max)) ?? []
     }
 
@@ -57,7 +57,7 @@ package enum MountTable {
     }
 
     /// Spaces and the like stand there as a backslash and three octal digits.
-    private static func plain(_ field: ArraySlice<UInt8>) -> [UInt8] {
+    static func plain(_ field: ArraySlice<UInt8>) -> [UInt8] {
         var (rest, bytes) = (field, [UInt8]())
         while let byte = rest.popFirst() {
             let digits = String(decoding: rest.prefix(3), as: UTF8.self)

@@ -13,8 +13,11 @@ final class AsideMover {
 
     /// A folder must be empty. Does nothing if there is no such entry.
     func setAside(_ path: TreePath) throws(TreeError) {
-        let (directory, name) = try ground.place(path)
+        let (passed, passedName) = try ground.reach(path)
+        guard let kind = try ground.status(of: passedName, in: passed)?.kind else { return }
+        let (directory, name) = try ground.place(path, isFolder: kind == .directory)
         guard let old = try ground.status(of: name, in: directory) else { return }
+        guard old.kind == kind else { throw TreeError(.changed, "was replaced during the restore") }
         try ground.folder.refuseOther(name, in: directory)
         if ground.fence != nil, old.user == 0 { throw ground.refusal("would replace an entry of root's") }
         guard old.kind != .directory else { return try remove(folder: name, in: directory, at: path) }

@@ -10,6 +10,10 @@ final class HelperGround {
     /// Without a fence: see `UndoablePlan.tops`.
     var tops: [TreePath] = []
     private(set) var hasRefused = false
+    /// Root's folders that count as this restore's: new disks, and new folders on a file system without owners.
+    private var adopted: Set<FileIdentity> = []
+    /// Neighbours are in the same folder.
+    private var lastOfRoot: (identity: FileIdentity, folder: RootFolder)?
 
     init(fence: RestoreFence?, state: HelperState) throws(TreeError) {
         (self.fence, self.state) = (fence, state)
@@ -27,10 +31,44 @@ final class HelperGround {
         return "only root can restore \(what)"
     }
 
-    /// The only way to a place where something is written.
-    func place(_ path: TreePath) throws(TreeError) -> (directory: FileDescriptor, name: [UInt8]) {
+    /// The only way to a place where an entry is added, replaced or removed.
+    func place(_ path: TreePath, isFolder: Bool = false) throws(TreeError) -> (directory: FileDescriptor, name: [UInt8])
+    {
+        let (directory, name) = try reach(path)
+        guard fence != nil, try isOfRoot(directory), RestoreFence.isOnlyForRoot(try attributes(of: directory)) else {
+            return (directory, name)
+        }
+        let parent = try rootFolder(directory, at: path.parent)
+        if let reason = parent.refusal(isFolder: isFolder) { throw refusal(reason) }
+        return (directory, name)
+    }
+
+    /// The way to an entry that keeps its name.
+    func reach(_ path: TreePath) throws(TreeError) -> (directory: FileDescriptor, name: [UInt8]) {
         if let reason = fence?.refusal(of: path) { throw refusal(reason) }
         return try folder.place(path)
+    }
+
+    func isOfRoot(_ directory: FileDescriptor) throws(TreeError) -> Bool {
+        let status = try TreeError.catching { () throws(Errno) in try directory.status() }
+        return status.user == 0 && !adopted.contains(status.stamp.identity)
+    }
+
+    private func rootFolder(_ directory: FileDescriptor, at path: TreePath) throws(TreeError) -> RootFolder {
+        let identity = try TreeError.catching { () throws(Errno) in try directory.status().stamp.identity }
+        if let lastOfRoot, lastOfRoot.identity == identity { return lastOfRoot.folder }
+        let names = try TreeError.catching { () throws(Errno) in try directory.names() }
+        let hasFiles = names.contains { name in
+            (try? directory.status(of: name)).map { $0.user == 0 && $0.kind != .directory } == true
+        }
+        let absolute = SystemPath().appending(path)
+        let found = RootFolder(
+            names: names, hasFilesOfRoot: hasFiles,
+            isMountPoint: MountTable.mount(holding: absolute)?.folder == absolute,
+            isAllowed: fence?.depth(of: path) == path.names.count)
+        if found == .blank { adopted.insert(identity) }
+        lastOfRoot = (identity, found)
+        return found
     }
 
     /// nil if nothing has that name.
@@ -74,7 +112,7 @@ final class HelperGround {
 
     /// An empty folder for the caller.
     func makeFolder(_ path: TreePath) throws(TreeError) {
-        let (directory, name) = try place(path)
+        let (directory, name) = try place(path, isFolder: true)
         try TreeError.catching { () throws(Errno) in
             try makeFolder(name, in: directory) { (made) throws(Errno) in
                 if let fence { try made.setOwner(user: fence.caller, group: fence.callerGroups.first) }
@@ -92,7 +130,11 @@ final class HelperGround {
         do throws(Errno) {
             let made = try directory.openForReading(temporary, O_DIRECTORY)
             // Otherwise the file system has no owners, or another folder was moved here.
-            if try made.status().user == geteuid(), try made.names().isEmpty { try handOver(made) }
+            if try made.status().user == geteuid(), try made.names().isEmpty {
+                try handOver(made)
+                let status = try made.status()
+                if status.user == 0 { adopted.insert(status.stamp.identity) }
+            }
             try directory.rename(withoutReplacing: temporary, in: directory, to: name)
         } catch {
             try? directory.removeDirectory(temporary)

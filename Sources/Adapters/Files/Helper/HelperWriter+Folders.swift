@@ -22,7 +22,7 @@ extension HelperWriter {
             guard overwrites, isReset else { throw .taken }
             try mover.setAside(path)
         }
-        let (directory, name) = try ground.place(path)
+        let (directory, name) = try ground.place(path, isFolder: true)
         try TreeError.catching { () throws(Errno) in
             try journal.add(.madeFolder(RawText(absolute: path)))
             try ground.makeFolder(name, in: directory) { (made) throws(Errno) in
@@ -46,18 +46,36 @@ extension HelperWriter {
         guard let saved else { return [] }
         let old = try ground.attributes(of: directory)
         guard !old.differences(from: saved).isEmpty else { return [] }
+        var untimed = saved
+        (untimed.modifiedSeconds, untimed.modifiedNanoseconds) = (old.modifiedSeconds, old.modifiedNanoseconds)
+        let changesRights = !old.differences(from: untimed).isEmpty
         if let reason = ground.fence?.refusal(of: path) {
-            var untimed = saved
-            (untimed.modifiedSeconds, untimed.modifiedNanoseconds) = (old.modifiedSeconds, old.modifiedNanoseconds)
-            return old.differences(from: untimed).isEmpty ? [] : [ground.refusal(reason).description]
+            return changesRights ? [ground.refusal(reason).description] : []
         }
-        var (attributes, notes) = try permitted(saved, for: .directory, in: ground.place(path).directory)
+        var (attributes, notes) = try permitted(saved, for: .directory, in: ground.reach(path).directory)
         if let fence = ground.fence {
+            if try ground.isOfRoot(directory) {
+                guard !changesRights else { return [ground.note(refusing: "the owner and mode of root's folder")] }
+                // Only the time is set.
+                attributes = old
+                (attributes.modifiedSeconds, attributes.modifiedNanoseconds) = (
+                    saved.modifiedSeconds, saved.modifiedNanoseconds
+                )
+            }
             if attributes.user == 0, old.user != 0, !isReturn {
                 attributes.user = fence.standIn
                 notes.append(ground.note(refusing: "root as its owner"))
             }
-            if !isNew, fence.isOpen(attributes), !fence.isOpen(old), try hasEntries(directory) {
+            if fence.passesWritingOn(attributes), !fence.passesWritingOn(old) {
+                attributes.xattrs.removeAll { $0.name == ExtendedAttribute.defaultAccessControl }
+                attributes.xattrs += old.xattrs.filter { $0.name == ExtendedAttribute.defaultAccessControl }
+                notes.append(ground.note(refusing: "its default ACL, which would let the node delete later files"))
+            }
+            let opens =
+                fence.isOpen(attributes) && !fence.isOpen(old)
+                || fence.passesGroupOn(attributes) && !fence.passesGroupOn(old)
+                || fence.passesWritingOn(attributes) && !fence.passesWritingOn(old)
+            if !isNew, opens, try hasEntries(directory) {
                 return [ground.note(refusing: "its owner and mode, which would let the node delete the files in it")]
             }
         }

@@ -92,13 +92,14 @@ final class HelperWriter {
     }
 
     func makeHardLink(_ path: TreePath, to original: TreePath) throws(TreeError) -> [String] {
-        let (directory, name) = try ground.place(path)
-        let (originals, originalName) = try ground.place(original)
+        let (passed, passedName) = try ground.reach(path)
+        let (originals, originalName) = try ground.reach(original)
         let file = try regularFile(originalName, in: originals)
         let (status, saved) = try TreeError.catching { () throws(Errno) in
             (try file.status(), try SourceEntries.attributes(of: file).0)
         }
-        if try ground.status(of: name, in: directory)?.stamp.identity == status.stamp.identity { return [] }
+        if try ground.status(of: passedName, in: passed)?.stamp.identity == status.stamp.identity { return [] }
+        let (directory, name) = try ground.place(path)
         _ = try permitted(saved, for: .file, in: directory)
         // A link would show the file in a place where the caller's sandbox lets it write.
         if ground.fence?.isWritable(saved) != true {
@@ -144,6 +145,7 @@ final class HelperWriter {
 
     func make(_ kind: SourceEntry.Kind, at path: TreePath, _ saved: EntryAttributes) throws(TreeError) -> [String] {
         let (directory, name) = try ground.place(path)
+        if case .symlink = kind, let reason = ground.fence?.refusal(ofLinkAt: path) { throw ground.refusal(reason) }
         let (attributes, notes) = try permitted(saved, for: kind, in: directory)
         let temporary = RestoreNames.temporary()
         let status: FileStatus

@@ -37,6 +37,30 @@ enum RealPath {
         return resolved
     }
 
+    /// Where a path leads, or would lead if what is missing were made. It looks at nothing that is on a server.
+    /// - Parameter base: absolute and free of links; `path` starts there.
+    static func destination(of path: [UInt8], from base: SystemPath = [], among mounts: MountViews) -> SystemPath {
+        var pending = names(path)
+        var resolved = base
+        var links = 0
+        while let name = pending.popLast() {
+            guard !name.isEmpty, name != [dot] else { continue }
+            guard name != [dot, dot] else {
+                if !resolved.isEmpty { resolved = resolved.parentAndName.parent }
+                continue
+            }
+            let next = resolved + [slash] + name
+            guard links < linksMax, !mounts.isRemote(next), let target = try? target(of: next) else {
+                resolved = next
+                continue
+            }
+            links += 1
+            if target.first == slash { resolved = [] }
+            pending += names(target)
+        }
+        return resolved
+    }
+
     /// The last name first.
     private static func names(_ path: [UInt8]) -> [[UInt8]] {
         path.drop { $0 == slash }.split(separator: slash, omittingEmptySubsequences: false).reversed().map(Array.init)

@@ -52,7 +52,8 @@ package enum HelperService {
             let standIn = accounts.users.first { $0.name == RestoreFence.standInName }?.number ?? RestoreFence.nobody
             var fence = RestoreFence(folders: try folders() + more, caller: user, standIn: standIn)
             fence.callerGroups = [group] + accounts.groups(of: user)
-            fence.homes = accounts.users.map { RawText($0.home) }.filter { $0.bytes.count > 1 }
+            let found = HomeFolders(named: accounts.users.map { Array($0.home.utf8) })
+            (fence.homes, fence.loginPlaces) = (found.homes, found.loginPlaces)
             return fence
         }
     }

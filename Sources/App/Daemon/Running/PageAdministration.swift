@@ -178,7 +178,10 @@ final class PageAdministration: Administration {
         await folders.run { [self] in
             // While the file has an error, the node still runs with the settings that it had.
             let holder = ((try? load()) ?? Configuration()).holder
-            return [file, directory.path, directory.blobs(holder)].map { MachineFolders.resolve(Array($0.utf8)) }
+            let places = [file, directory.path, directory.blobs(holder)].map { MachineFolders.resolve(Array($0.utf8)) }
+            // A container often sees its own volumes again, in a folder that it backs up.
+            let mounts = MountViews()
+            return places + places.flatMap(mounts.views).map(\.path)
         }
     }
 

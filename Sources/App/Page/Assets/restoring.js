@@ -49,7 +49,8 @@ function changesView(previews) {
   return [
     h("ul.list", {}, kinds.map(([label, key]) => changeLine(label, previews.map((one) => one[key])))),
     spaceLines(previews),
-    commands.length > 0 && [notice("attention", "The web UI may not restore system files, files that belong to root, or hidden files in a home folder. To restore those too, run this on the node's machine:"), copyable(commands.join("\n"))],
+    previews.flatMap((one) => one.warnings ?? []).map((warning) => notice("attention", `${warning}.`)),
+    commands.length > 0 && [notice("attention", "The web UI may not restore system files, root's files and folders, or login files such as those in .ssh. To restore those too, run this on the node's machine:"), copyable(commands.join("\n"))],
     quiet("You can undo the restore for 14 days. Until then, replaced files are kept on their disk."),
   ];
 }

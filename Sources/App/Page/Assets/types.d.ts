@@ -89,7 +89,7 @@ interface Folder { path: string; folders: string[]; unlisted: number; isWritable
 interface Disk { path: string; fileSystem: string; freeBytes: number; totalBytes: number; isSystem: boolean; suitsFriends: boolean }
 interface ChangeGroup { count: number; bytes: number; paths: string[] }
 interface Changes extends Record<"added" | "replaced" | "kept" | "unchanged" | "refused", ChangeGroup> {
-  disks: { mount: string; neededBytes: number; freeBytes: number }[]; rootCommand?: string;
+  disks: { mount: string; neededBytes: number; freeBytes: number }[]; rootCommand?: string; warnings?: string[];
 }
 interface PastRestore { id: string; title: string; startedAt: number; keptUntil: number; setAside?: number; setAsideBytes?: number; isUndone: boolean }
 

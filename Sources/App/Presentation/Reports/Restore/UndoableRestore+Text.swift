@@ -52,6 +52,7 @@ extension RestoreChangesReport {
             facts.add("would spare", "\(HumanText.count(spared, "entry", "entries")) that the backup may have left out")
         }
         if let rootCommand { facts.add("needs root", "\(files(refused)); run \(rootCommand)") }
+        for warning in warnings ?? [] { facts.add("other owner", SafeText.line(warning)) }
         for disk in disks where disk.neededBytes > disk.freeBytes {
             facts.add(
                 "too little space",

@@ -2,8 +2,10 @@
 package struct RestoreFence: Codable, Sendable, Equatable {
     /// Absolute. A name may end in `*`.
     package var folders: [RawText]
-    /// Home folders besides those in /home. Their dot entries run programs and grant logins.
-    package var homes: [RawText] = []
+    /// Home folders, under each of their names. Their dot entries run programs and grant logins.
+    package var homes: Set<RawText> = []
+    /// Where links and mounts show such entries under other names.
+    package var loginPlaces: Set<RawText> = []
     /// The account that asks the helper, which must gain no power over existing files.
     package var caller: UInt32
     package var callerGroups: [UInt32] = []
@@ -40,10 +42,24 @@ package struct RestoreFence: Codable, Sendable, Equatable {
         if names.contains(where: RestoreLeftover.isReserved) { return "has a name that restores use themselves" }
         let hidden = names.indices.filter { names[$0].first == UInt8(ascii: ".") }
         let isOfHome = hidden.contains { index in
-            index <= 2 && names[0].elementsEqual("home".utf8)
-                || homes.contains { $0.bytes.split(separator: UInt8(ascii: "/")).elementsEqual(names[..<index]) }
+            index <= 2 && names[0].elementsEqual("home".utf8) || homes.contains(Self.absolute(names[..<index]))
         }
-        return isOfHome ? "is a hidden entry of a home folder" : nil
+        if isOfHome { return "is a hidden entry of a home folder" }
+        let isOfLogin =
+            LoginEntries.contain(path)
+            || !loginPlaces.isEmpty && names.indices.contains { loginPlaces.contains(Self.absolute(names[...$0])) }
+        return isOfLogin ? "can grant a login, or run at one" : nil
+    }
+
+    /// Why no symbolic link may be made there; nil if it may.
+    package func refusal(ofLinkAt path: TreePath) -> String? {
+        let folder = Self.absolute(path.names[...]).bytes
+        let redirects = LoginEntries.lie(below: path) || loginPlaces.contains { $0.bytes.isAt(orBelow: folder) }
+        return redirects ? "is a link that would redirect a login's files" : nil
+    }
+
+    private static func absolute(_ names: ArraySlice<ArraySlice<UInt8>>) -> RawText {
+        RawText(bytes: names.flatMap { [UInt8(ascii: "/")] + $0 })
     }
 
     /// Why no such entry may be made; nil if it may.
@@ -59,20 +75,4 @@ package struct RestoreFence: Codable, Sendable, Equatable {
 
     /// Whether a restore may set this extended attribute. Others carry capabilities and security labels.
     package static func allows(_ attribute: ExtendedAttribute) -> Bool { ExtendedAttribute.isExact(attribute.name) }
-
-    /// Whether the caller could write to such an entry by itself, or allow itself to.
-    package func isWritable(_ attributes: EntryAttributes) -> Bool {
-        var isNamed = false
-        _ = attributes.mappingAccounts { number, kind in
-            if kind == .user ? number == caller : callerGroups.contains(number) { isNamed = true }
-            return number
-        }
-        // With an ACL, the group's bits limit everybody whom it names.
-        return attributes.user == caller || attributes.mode & 0o002 != 0 || isNamed && attributes.mode & 0o020 != 0
-    }
-
-    /// Whether the caller could delete other users' files in such a folder.
-    package func isOpen(_ folder: EntryAttributes) -> Bool {
-        folder.user == caller || folder.mode & 0o1000 == 0 && isWritable(folder)
-    }
 }

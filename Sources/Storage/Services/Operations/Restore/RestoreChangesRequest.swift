@@ -19,19 +19,25 @@ package struct RestoreChangesRequest: Operation {
         let (owner, selection, helper) = (try node.owner(), wanted.selection, try node.requiredHelper())
         let choices = try await selection.restore.choices(of: owner)
         let target = await owner.tree.resolvePresent(selection.restore.target.bytes)
+        let fence = isByRoot ? nil : try await helper.fence()
         var tally = ChangeTally(
-            tree: owner.tree, helper: helper, fence: isByRoot ? nil : try await helper.fence(), target: target,
-            overwrites: selection.restore.overwrite)
+            tree: owner.tree, helper: helper, forecast: fence.map { FenceForecast($0, tree: owner.tree) },
+            target: target, overwrites: selection.restore.overwrite)
+        var warnings: [String] = []
         for choice in choices {
             try await choice.warn(owner, emit: emit)
+            let annex = try await owner.browser.annex(of: choice.snapshot)
             let accounts =
-                selection.restore.mapsOwners == true
-                ? await AccountMap(try await owner.browser.annex(of: choice.snapshot), in: owner.context) : AccountMap()
-            try await selection.walk(choice, in: owner.browser) {
-                try await tally.add($0, accounts.apply(to: $0.attributes))
+                selection.restore.mapsOwners == true ? await AccountMap(annex, in: owner.context) : AccountMap()
+            var heirs = AccountHeirs()
+            try await selection.walk(choice, in: owner.browser) { entry in
+                let isWritten = try await tally.add(entry, accounts.apply(to: entry.attributes))
+                if isWritten { heirs.count(entry.attributes) }
             }
+            warnings += await heirs.warnings(annex, accounts, in: owner.context)
         }
         var report = tally.report
+        if !warnings.isEmpty { report.warnings = warnings }
         if report.refused.count > 0 { report.rootCommand = selection.restore.rootCommand(for: choices) }
         guard wanted.deletes else { return report }
         var listing = EntryListing(emit)
@@ -51,7 +57,7 @@ package struct RestoreChangesRequest: Operation {
 private struct ChangeTally {
     let tree: any SourceTree
     let helper: any RestoreHelper
-    let fence: RestoreFence?
+    var forecast: FenceForecast?
     let target: SystemPath
     let overwrites: Bool
     var report = RestoreChangesReport()
@@ -60,15 +66,17 @@ private struct ChangeTally {
     /// The folder of the last entry that needed space, and its place among the disks.
     var last: (folder: TreePath, disk: Int)?
 
-    mutating func add(_ entry: SnapshotEntry, _ attributes: EntryAttributes) async throws {
+    /// - Returns: whether it would be written.
+    mutating func add(_ entry: SnapshotEntry, _ attributes: EntryAttributes) async throws -> Bool {
         let place = target.appending(entry.path)
         let found = missing?.contains(entry.path) == true ? nil : try? await tree.entry(at: place)
         let absolute = TreePath(Array(place.dropFirst())) ?? .base
         guard entry.kind != .directory else {
-            guard found == nil, missing?.contains(entry.path) != true else { return }
+            guard found == nil else { return false }
+            guard missing?.contains(entry.path) != true else { return true }
             missing = entry.path
-            if fence?.refusal(of: absolute) != nil { report.refused.add(place, 0) }
-            return
+            if await forecast?.refusesFolder(absolute) == true { report.refused.add(place, 0) }
+            return true
         }
         let (kind, size) = (SourceEntry.Kind(entry.kind), entry.original == nil ? entry.size : 0)
         if let found, found.kind == kind, kind != .file || found.stamp.size == entry.size,
@@ -79,17 +87,20 @@ private struct ChangeTally {
             if overwrites, size > 0, size % 512 == 0, let found = try? await tree.entry(at: log), found.stamp.size > 0 {
                 report.replaced.add(log, found.stamp.size)
             }
-            return report.unchanged.add(place, size)
+            report.unchanged.add(place, size)
+            return false
         }
-        guard found == nil || overwrites else { return report.kept.add(place, size) }
-        if let fence,
-            fence.refusal(of: absolute) != nil || fence.refusal(of: kind, attributes) != nil
-                || found?.attributes.user == 0
-        {
-            return report.refused.add(place, size)
+        guard found == nil || overwrites else {
+            report.kept.add(place, size)
+            return false
+        }
+        if await forecast?.refuses(kind, attributes, at: absolute, replacing: found) == true {
+            report.refused.add(place, size)
+            return false
         }
         if found == nil { report.added.add(place, size) } else { report.replaced.add(place, size) }
         try await count(size, in: missing.flatMap { $0.contains(entry.path) ? $0 : nil } ?? entry.path.parent)
+        return true
     }
 
     /// Replaced files are kept, so they free nothing.
@@ -166,4 +177,6 @@ package struct RestoreChangesReport: Codable, Sendable, Equatable {
     package var disks: [Disk] = []
     /// Restores what the helper would refuse.
     package var rootCommand: String?
+    /// Entries that would go to another account than the one that had them.
+    package var warnings: [String]?
 }

@@ -26,7 +26,9 @@ package struct RestorePreviewRequest: Operation {
         }
         var brought: Set<TreePath> = []
         var listing = EntryListing(emit)
+        var heirs = AccountHeirs()
         try await selection.walk(choice, in: owner.browser) { entry in
+            heirs.count(entry.attributes)
             if lists { try await listing.add(EntryReport(entry, base: choice.snapshot.base)) }
             // Of the names of one file, the first that is selected brings the content.
             let isFirst = entry.original.map { !isSelected($0) && brought.insert($0).inserted } ?? true
@@ -36,6 +38,11 @@ package struct RestorePreviewRequest: Operation {
             if let target, (try? await owner.tree.resolve(target.appending(entry.path))) != nil { report.existing += 1 }
         }
         try await listing.flush()
+        let annex = try await owner.browser.annex(of: choice.snapshot)
+        let accounts = request.mapsOwners == true ? await AccountMap(annex, in: owner.context) : AccountMap()
+        for warning in await heirs.warnings(annex, accounts, in: owner.context) {
+            emit(.note(NoteReport(isWarning: true, text: warning)))
+        }
         return report
     }
 }
