@@ -47,14 +47,15 @@ import Testing
                 for file in $(find out -type f); do
                     python3 -c "import sqlite3; print('row:', *sqlite3.connect('$file').execute('select d from t').fetchone())"
                 done
-                q backup app --force-read; q backup app
+                q backup app --force-read; q accept app; q backup app
                 """, home: fleet.owner.folder, fleet.owner.settings)
             let lines = outcome.text.split(separator: "\n").filter {
-                $0.wholeMatch(of: /(backup|restore|row): \d+/) != nil
+                $0.wholeMatch(of: /(backup|restore|row|accept): \d+/) != nil
             }
             #expect(
                 lines == [
-                    "backup: 0", "backup: 3", "backup: 3", "restore: 3", "row: 7", "row: 7", "backup: 0", "backup: 0",
+                    "backup: 0", "backup: 3", "backup: 3", "restore: 3", "row: 7", "row: 7", "backup: 3", "accept: 0",
+                    "backup: 0",
                 ],
                 "\(outcome)")
         }

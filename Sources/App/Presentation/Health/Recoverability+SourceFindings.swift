@@ -36,7 +36,7 @@ extension Recoverability.Item {
             case .damaged:
                 "check the file and its disk; if it is damaged, run \(restore) and back up again; if a program changed it, run \(accept)"
             case .dumpFailed:
-                "fix the command that writes it and back up again; if it is meant to be this small, run \(accept)"
+                "check the database, its disk and the command that dumps it, and back up again; if it is meant to be this small, run \(accept)"
             case .unreadable: "fix the permissions or the disk and back up again; to give up these files, run \(accept)"
             case .unmounted: "mount the disk and back up again; if you meant to remove it, run \(accept)"
             default:
@@ -56,7 +56,7 @@ extension Recoverability.Item {
         let remedy =
             switch problem.cause {
             case .device: "remove it from the set, and save it with `sudo quloud backup \(Wording.argument(path))`"
-            case .subvolume: "take a snapshot of that subvolume too, and add it to the backup"
+            case .subvolume: "add it, or a snapshot of it, to the backup"
             case .mountSkipped: "add it to the backup, or exclude it"
             case .liveServer:
                 "exclude the folder and back up a dump instead, or stop the server with a `before` command"

@@ -53,6 +53,8 @@ extension Backup {
     ) async -> SourceFacts {
         var facts = await walk.facts
         facts.dump = task.dump
+        facts.streams = Set(task.streams.compactMap { TreePath(Array($0.path.dropFirst())) })
+        if task.copiesDatabases, context.databases != nil { facts.databases = Set(await walk.databases.map(\.path)) }
         facts.lacksRoots = !survey.unreadable.isEmpty
         facts.damaged = await manifest.reread.damaged(in: tree)
         let named = NamedPaths(survey.named)

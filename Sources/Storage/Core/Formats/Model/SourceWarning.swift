@@ -9,7 +9,7 @@ package struct SourceWarning: Hashable, Sendable {
         case unmounted
         /// A folder that had files cannot be listed.
         case unreadable
-        /// A file that a command writes has shrunk to almost nothing.
+        /// A dump or a database has lost most of its content.
         case dumpFailed = "dump_failed"
         /// A file has other content, although its size and times are unchanged.
         case damaged
@@ -17,7 +17,7 @@ package struct SourceWarning: Hashable, Sendable {
         case empty
         /// A named path is a block device.
         case device
-        /// A snapshot of a btrfs subvolume has an empty folder in place of a nested one.
+        /// A snapshot of a file system has an empty folder in place of a nested subvolume or a mount.
         case subvolume
         /// `one_file_system` left out a mount.
         case mountSkipped = "mount_skipped"
@@ -45,7 +45,7 @@ extension SourceWarning.Cause {
     package func caveat(path: String) -> String {
         switch self {
         case .replaced: "most files in \(path) had just been replaced when this snapshot was made"
-        case .dumpFailed: "a dump at \(path) had shrunk to almost nothing when this snapshot was made"
+        case .dumpFailed: "a dump or database at \(path) had lost most of its content when this snapshot was made"
         case .damaged: "content at \(path) had changed under unchanged times when this snapshot was made"
         case .unmounted: "a disk at or below \(path) was not mounted when this snapshot was made"
         default: "\(path) was empty or much smaller when this snapshot was made"
@@ -60,11 +60,11 @@ extension SourceWarning.Cause {
         case .replaced: return "most files in \(path) were replaced at once\(aside)"
         case .unmounted: return "\(path) is no longer a mount point, and its files are missing\(aside)"
         case .unreadable: return "\(path) cannot be listed, so its files are missing from the last backup\(aside)"
-        case .dumpFailed: return "\(path) is a dump that has shrunk to almost nothing\(aside)"
+        case .dumpFailed: return "\(path) is a dump or database that has lost most of its content\(aside)"
         case .damaged: return "\(path) may be damaged: its content has changed, but not its size or times"
         case .empty: return "\(path) was named for backup, but gave no files"
         case .device: return "\(path) is a block device, whose content is not backed up"
-        case .subvolume: return "\(path) is not backed up: a btrfs snapshot omits nested subvolumes"
+        case .subvolume: return "\(path) is not backed up: a snapshot omits nested subvolumes and mounts\(aside)"
         case .mountSkipped: return "\(path) is not backed up: it is another file system, and one_file_system is set"
         case .liveServer: return "\(path) was read while its \(detail) server ran, so the copy may not be consistent"
         }

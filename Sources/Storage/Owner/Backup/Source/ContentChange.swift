@@ -20,6 +20,10 @@ struct ContentChange: Sendable, Equatable {
     var after = ContentAmount()
     /// What was there before, and is now nowhere in the snapshot. A file that has moved or grown has not vanished.
     var vanished = ContentAmount()
+    /// `before` is of a file whose name differs in its digits.
+    var isDated = false
+    /// The file has content, but is no longer a database. `after` does not count it.
+    var isNoDatabase = false
 
     var hasLostMostFiles: Bool { vanished.files > before.files / 2 }
     var hasLostMostBytes: Bool { vanished.bytes > before.bytes / 2 }

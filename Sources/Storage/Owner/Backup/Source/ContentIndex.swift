@@ -7,25 +7,32 @@ struct ContentIndex: Sendable {
     private var amounts: [TreePath: ContentAmount] = [:]
     /// Small files that were written at or after a given time.
     private(set) var stubs: Set<TreePath> = []
+    /// Files with the name of a dump, of any age and size.
+    private(set) var namedDumps: Set<TreePath> = []
+    /// Those of the paths that are files, even if empty.
+    private(set) var files: Set<TreePath> = []
 
     /// The stubs, and those of earlier backups that still have a warning.
     private let dumpPaths: Set<TreePath>
     private var dumps = DatedDumps()
 
     private static let (stubSizeMax, stubsMax): (Int64, Int) = (4096, 1000)
+    private static let namedDumpsMax = 10_000
 
-    /// - Parameter paths: those that will be asked about, besides the stubs.
+    /// - Parameter paths: those that will be asked about, besides the stubs and the named dumps.
     init(
-        of snapshot: Snapshot, _ reader: ManifestReader, paths: Set<TreePath>, stubsSince start: Timestamp?,
+        of snapshot: Snapshot, _ reader: ManifestReader, paths: Set<TreePath>, stubsSince start: Timestamp,
         failedDumps: Set<TreePath>
     ) async throws {
         self.reader = reader
         var filter = BloomFilter(expecting: 2 * snapshot.files + Int(snapshot.bytes >> 18))
         var tally = PathTally(paths)
         var stubs: [TreePath: ContentAmount] = [:]
+        var named: [TreePath: ContentAmount] = [:]
+        var files: Set<TreePath> = []
         var dumps = DatedDumps()
         // FAT rounds times to two seconds.
-        let earliest = start.map { $0.seconds - 2 } ?? .max
+        let earliest = start.seconds - 2
         try await reader.records(of: snapshot) { records in
             for record in records {
                 for segment in record.segments { filter.insert(BloomFilter.key(segment.digest)) }
@@ -33,17 +40,21 @@ struct ContentIndex: Sendable {
                 filter.insert(BloomFilter.key(path))
                 let amount = ContentAmount(files: size > 0 ? 1 : 0, bytes: size)
                 tally.add(amount, at: path)
+                if paths.contains(path) { files.insert(path) }
+                if named.count < Self.namedDumpsMax, DumpName.matches(path) { named[path] = amount }
                 guard attributes.modifiedSeconds >= earliest else { continue }
                 dumps.add(written: path, size: size)
-                if size <= Self.stubSizeMax, stubs.count < Self.stubsMax { stubs[path] = amount }
+                if size <= Self.stubSizeMax, stubs.count < Self.stubsMax || named[path] != nil { stubs[path] = amount }
             }
         }
         self.filter = filter
         self.stubs = Set(stubs.keys)
+        namedDumps = Set(named.keys)
+        self.files = files
         dumpPaths = failedDumps.union(stubs.keys)
         dumps.narrow(to: dumpPaths)
         self.dumps = dumps
-        amounts = tally.totals.merging(stubs) { $1 }
+        amounts = tally.totals.merging(stubs) { $1 }.merging(named) { $1 }
     }
 
     func amount(at path: TreePath) -> ContentAmount { amounts[path] ?? ContentAmount() }

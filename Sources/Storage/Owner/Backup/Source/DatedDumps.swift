@@ -40,6 +40,7 @@ struct DatedDumps: Sendable {
         }
         let before = ContentAmount(files: 1, bytes: old.size)
         return ContentChange(
-            before: before, after: ContentAmount(files: 1, bytes: largest[stem] ?? 0), vanished: before)
+            before: before, after: ContentAmount(files: 1, bytes: largest[stem] ?? 0), vanished: before,
+            isDated: true)
     }
 }

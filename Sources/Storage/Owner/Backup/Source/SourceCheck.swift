@@ -55,18 +55,25 @@ struct SourceCheck: Sendable {
         guard !baselines.isEmpty || last.manifest != new.manifest else {
             return result.record.turnover.add(Turnover.Sample(at: new.createdAt, gap: gap, vanished: ContentAmount()))
         }
+        let dumps = try await DumpCheck(context, of: new, after: baselines + [last], facts)
+        // A recovery brings back the marks, but not which files they are about.
+        let isUnexplained = former.warnings.isEmpty && last.notes.shrinkMarks.contains { $0.cause == .dumpFailed }
+        let firstDoubt = isUnexplained ? baselines.map(\.createdAt).min() : nil
         let paths = Set([.base] + new.roots + (baselines + [last]).flatMap(\.roots) + former.warnings.map(\.path))
-            .union(former.mounts + facts.damaged).union(facts.unlisted)
+            .union(former.mounts + facts.damaged).union(facts.unlisted).union(dumps.paths)
         let index = try await ContentIndex(
-            of: new, ManifestReader(context), paths: paths, stubsSince: facts.dump?.startedAt,
+            of: new, ManifestReader(context), paths: paths,
+            stubsSince: firstDoubt ?? facts.dump?.startedAt ?? last.createdAt,
             failedDumps: Set(former.warnings.filter { $0.cause == .dumpFailed }.map(\.path)))
-        for baseline in baselines { try await carryWarnings(of: last, since: baseline, index, former, &result) }
-        var changes = try await self.changes(since: last, index, rereads: false, &result)
-        var warnings = self.warnings(since: last, changes, index, former, repaired: result.repaired)
+        for baseline in baselines {
+            try await carryWarnings(of: last, since: baseline, index, dumps, former, &result)
+        }
+        var changes = try await self.changes(since: last, index, dumps, rereads: false, &result)
+        var warnings = self.warnings(since: last, changes, index, dumps, former, repaired: result.repaired)
         let usual = former.turnover.usual(after: gap)
         if tree != nil, !warnings.isEmpty || HoldRule.isUnusual(changes[.base] ?? ContentChange(), for: usual) {
-            changes = try await self.changes(since: last, index, rereads: true, &result)
-            warnings = self.warnings(since: last, changes, index, former, repaired: result.repaired)
+            changes = try await self.changes(since: last, index, dumps, rereads: true, &result)
+            warnings = self.warnings(since: last, changes, index, dumps, former, repaired: result.repaired)
         }
         result.filled = Set(changes.filter { $0.value.before.files > 0 }.keys)
         let whole = changes[.base] ?? ContentChange()
@@ -85,8 +92,8 @@ struct SourceCheck: Sendable {
     }
 
     private func warnings(
-        since last: Snapshot, _ changes: [TreePath: ContentChange], _ index: ContentIndex, _ former: SourceRecord,
-        repaired: Set<TreePath>
+        since last: Snapshot, _ changes: [TreePath: ContentChange], _ index: ContentIndex, _ dumps: DumpCheck,
+        _ former: SourceRecord, repaired: Set<TreePath>
     ) -> [SourceWarning] {
         var found: [SourceWarning] = []
         var explained: [TreePath] { found.map(\.path) + repaired }
@@ -98,7 +105,7 @@ struct SourceCheck: Sendable {
         }
         warn(.unmounted, Set(former.mounts).subtracting(facts.mounts).filter(isMeant), if: \.hasLostMostFiles)
         warn(.unreadable, facts.unlisted) { $0.after.files == 0 && $0.vanished.files > 0 }
-        warn(.dumpFailed, index.stubs) { WarningRule.isFailedDump($0, hasOutput: facts.dump?.output.isEmpty == false) }
+        warn(.dumpFailed, dumps.emptied(since: last, changes, index)) { _ in true }
         warn(.damaged, facts.damaged) { $0.before.files > 0 }
         let whole = changes[.base] ?? ContentChange()
         for (root, successor) in successors(of: last) {
@@ -119,6 +126,7 @@ struct SourceCheck: Sendable {
     private func detail(of cause: SourceWarning.Cause, _ change: ContentChange) -> String {
         switch cause {
         case .dumpFailed:
+            if change.isNoDatabase { return "it is no longer a sound database" }
             let sizes = "\(Wording.bytes(change.after.bytes)), was \(Wording.bytes(change.before.bytes))"
             let output = facts.dump?.output ?? ""
             return output.isEmpty ? sizes : "\(sizes); the command said: \(output)"
@@ -147,10 +155,10 @@ struct SourceCheck: Sendable {
 
     /// A warning stays until the content is back or the owner accepts the loss, even if its root leaves the set.
     private func carryWarnings(
-        of last: Snapshot, since baseline: Snapshot, _ index: ContentIndex, _ former: SourceRecord,
-        _ result: inout Result
+        of last: Snapshot, since baseline: Snapshot, _ index: ContentIndex, _ dumps: DumpCheck,
+        _ former: SourceRecord, _ result: inout Result
     ) async throws {
-        let changes = try await changes(since: baseline, index, rereads: true, &result)
+        let changes = try await changes(since: baseline, index, dumps, rereads: true, &result)
         let known = former.warnings.filter { $0.baseline == baseline.id }
         let count = result.marks.count
         for var warning in known {
@@ -167,6 +175,14 @@ struct SourceCheck: Sendable {
         }
         for mark in last.notes.shrinkMarks where known.isEmpty {
             guard let root = mark.root(in: baseline) else { continue }
+            // One database may be a small part of its root.
+            let emptied = mark.cause == .dumpFailed ? dumps.emptied(since: baseline, changes, index, isKnown: true) : []
+            for path in emptied.prefix(SourceFacts.warningsMax)
+            where !result.record.warnings.contains(where: { $0.path == path }) {
+                let text = detail(of: .dumpFailed, changes[path] ?? ContentChange())
+                add(SourceWarning(.dumpFailed, at: path, detail: text, baseline: baseline.id), since: baseline, &result)
+            }
+            guard emptied.isEmpty else { continue }
             guard changes[root].map(WarningRule.persists(inRoot:)) ?? true else {
                 result.repaired.insert(root)
                 continue
@@ -188,10 +204,11 @@ struct SourceCheck: Sendable {
 
     /// If the old manifest cannot be read, only totals can be compared.
     private func changes(
-        since old: Snapshot, _ index: ContentIndex, rereads: Bool, _ result: inout Result
+        since old: Snapshot, _ index: ContentIndex, _ dumps: DumpCheck, rereads: Bool, _ result: inout Result
     ) async throws -> [TreePath: ContentChange] {
         do {
-            return try await index.changes(since: old, readingFrom: rereads ? tree : nil)
+            let changes = try await index.changes(since: old, readingFrom: rereads ? tree : nil)
+            return dumps.countingFormerDatabasesAsEmpty(in: changes, since: old, index)
         } catch  where error is ChunkUnavailable || error is ManifestError {
             let text = "cannot read the snapshot's file list, so the check for vanished files used only its totals"
             let note = Note(.backupDoubtful, subject: "snapshot \(old.id.short)", text)

@@ -12,6 +12,10 @@ struct SourceFacts: Sendable {
     var lacksRoots = false
     var mounts: Set<TreePath> = []
     var dump: DumpRun?
+    /// The dumps of database servers.
+    var streams: Set<TreePath> = []
+    /// The SQLite databases in the snapshot; nil if the backup does not look for any.
+    var databases: Set<TreePath>?
 
     /// Of each cause. More would tell nobody more.
     static let warningsMax = 20

@@ -21,13 +21,27 @@ enum WarningRule {
         change.before.bytes >= (hasOutput ? 1 << 10 : 64 << 10) && isStub(change) && change.hasLostMostBytes
     }
 
+    /// A dump of an empty database still has a heading, and its program may have made all tables anew.
+    /// - Parameter isNamed: the owner has asked for this very database. Other ones may be caches, which shrink at times.
+    static func isEmptiedDatabase(_ change: ContentChange, isNamed: Bool) -> Bool {
+        let (least, divisor): (Int64, Int64) = isNamed ? (1 << 10, 2) : (32 << 10, 4)
+        let hasShrunk = change.before.bytes >= least && change.after.bytes < change.before.bytes / divisor
+        return (hasShrunk || isEmptied(change)) && change.hasLostMostBytes
+    }
+
+    /// Whether a file that is now a stub was most of its series. Then it matters, whatever it is and whoever wrote it.
+    static func isEmptiedMainFile(_ change: ContentChange, whole: ContentChange) -> Bool {
+        isFailedDump(change, hasOutput: false) && change.before.bytes > whole.before.bytes / 2
+            && whole.after.bytes < whole.before.bytes / 2
+    }
+
     /// Whether a warning still holds, by the change since its baseline.
     static func persists(_ cause: SourceWarning.Cause, _ change: ContentChange) -> Bool {
         switch cause {
         // Other files do not make up for the missing ones.
         case .lost: isEmptied(change) || hasCollapsed(change) || hasLostMany(change)
         case .replaced, .unreadable, .unmounted: change.hasLostMostFiles
-        case .dumpFailed: isStub(change) && change.hasLostMostBytes
+        case .dumpFailed: change.after.bytes < change.before.bytes / 2 && change.hasLostMostBytes
         case .damaged: change.vanished.bytes > 0
         case .empty, .device, .subvolume, .mountSkipped, .liveServer: false
         }
