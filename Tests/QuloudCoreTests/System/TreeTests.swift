@@ -134,7 +134,8 @@ extension SystemTests {
                     guard folder == "/home" else { return }
                     tree.write("/home/f", testBytes(size, seed: 2), attributes)
                 }
-                let result = try await owner.backup()
+                // The search for databases would be the first to look.
+                let result = try await owner.backup { $0.copiesDatabases = false }
                 let restored = try await owner.restore(result.snapshot)
                 #expect(restored["home/f"]?.content == testBytes(size, seed: 2))
                 #expect(restored["home/f"]?.attributes == attributes, "of another moment than the content")

@@ -38,6 +38,8 @@ package struct BackupTask: Sendable {
     package var own: [SystemPath] = []
     /// Paths whose content is read elsewhere.
     package var places: [SourcePlace] = []
+    /// Mount points below the paths that their places do not have.
+    package var omittedMounts: Set<SystemPath> = []
     /// Each is among the paths, too.
     package var streams: [SourceStream] = []
     /// Size and modification time alone tell whether a file has changed.
@@ -101,7 +103,7 @@ package struct Backup: Sendable {
             rules: ExcludeRules(task.excludes), leavesOut: task.leavesOut, own: survey.own,
             forcesReading: task.forcesReading, copiesDatabases: task.copiesDatabases,
             usesCache: task.importedFrom == nil, suspects: try await suspects(), ignoresInodes: task.ignoresInodes,
-            places: task.places, streams: Set(task.streams.map(\.path)))
+            places: task.places, streams: Set(task.streams.map(\.path)), omittedMounts: task.omittedMounts)
         let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let checkpoints = try await Checkpoints(
             context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn)
@@ -119,7 +121,10 @@ package struct Backup: Sendable {
         let id = SnapshotID(context.entropy.bytes32())
         let checked = Latest<SourceCheck.Result?>(nil)
         let made = try await beside(history, run) {
-            try await count.during(task.countsAhead) { try await walk.run(roots: survey.roots, named: survey.named) }
+            let first = try await DatabaseSearch(context: context, task: task, look: look).run()
+            try await count.during(task.countsAhead) {
+                try await walk.run(roots: survey.roots, named: survey.named, first: first)
+            }
             try task.accept(progress.value)
             let root = try await finish(manifest, of: walk, survey)
             var snapshot = Snapshot(id, at: createdAt, task, survey, manifest: root, progress.value)

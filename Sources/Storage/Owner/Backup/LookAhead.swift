@@ -10,6 +10,8 @@ struct LookAhead: Sendable {
     private let named: NamedPaths
     /// Called with the number of each exclude pattern that decides about a path.
     var deciding: @Sendable (Int, SystemPath) -> Void = { _, _ in }
+    /// Whether to look into a folder.
+    var enters: @Sendable (SystemPath) -> Bool = { _ in true }
 
     init(tree: any SourceTree, survey: BackupSurvey.Result, exceptions: TreeWalk.Exceptions, oneFileSystem: Bool) {
         self.tree = tree
@@ -99,7 +101,7 @@ struct LookAhead: Sendable {
                 guard isNamed || !oneFileSystem || stamp.device == folder.device,
                     !exceptions.own.contains(entry), seen.insert(stamp.identity).inserted
                 else { return false }
-                folders.append(Folder(system: path, root: folder.root, device: stamp.device))
+                if enters(path) { folders.append(Folder(system: path, root: folder.root, device: stamp.device)) }
                 return true
             default: return true
             }

@@ -40,7 +40,7 @@ actor ResumeLog {
     func endSlice(at place: WalkPlace, parts: [[ChunkRef]], chunks: [ChunkID]) async throws {
         record.endSlice(at: try await context.catalog.lastChunkNumber())
         record.parts = parts
-        record.chunks = chunks + (place.file?.borrowed.map(\.chunk.id) ?? [])
+        record.chunks = chunks + (place.file?.borrowed.map(\.chunk.id) ?? []) + place.earlyChunks
         try await save()
         for path in rows.keys.sorted() where path < place.next { try await drop(path) }
         guard let file = place.file else { return }

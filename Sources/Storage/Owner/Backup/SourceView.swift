@@ -10,7 +10,7 @@ package struct SourcePlace: Sendable, Equatable {
 
 extension [SourcePlace] {
     /// By the innermost place that has the path.
-    func location(of path: SystemPath) -> SystemPath {
+    package func location(of path: SystemPath) -> SystemPath {
         let place = filter { path.isAt(orBelow: $0.name) }.max { $0.name.count < $1.name.count }
         return place.map { $0.location + path.dropFirst($0.name.count) } ?? path
     }
@@ -30,6 +30,25 @@ package struct SourceStream: Sendable {
         start: @escaping @Sendable () async throws(TreeError) -> Read
     ) {
         (self.path, self.attributes, self.start) = (path, attributes, start)
+    }
+
+    /// The same stream after its program has written the first part, by when a dump has fixed the moment that it shows.
+    package func begun() async -> SourceStream {
+        // More than the heading, which mariadb-dump writes before it starts its transaction.
+        let headSize = 1 << 16
+        do throws(TreeError) {
+            let next = try await start()
+            let head = try await next(headSize)
+            let (unread, isAll) = (Latest(head[...]), head.count < headSize)
+            let read: Read = { (count) throws(TreeError) in
+                let bytes = Array(unread.value.prefix(count))
+                unread.update { $0 = $0.dropFirst(count) }
+                return isAll || bytes.count == count ? bytes : bytes + (try await next(count - bytes.count))
+            }
+            return SourceStream(at: path, attributes) { read }
+        } catch {
+            return SourceStream(at: path, attributes) { () throws(TreeError) in throw error }
+        }
     }
 
     /// A size of 0 says that only a reader learns it.

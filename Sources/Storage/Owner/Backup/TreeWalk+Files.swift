@@ -13,6 +13,8 @@ extension TreeWalk {
         let hasMore: Bool
         /// Before it was looked at.
         let seenAt: Timestamp
+        /// The first entry of the walk, if the file is read ahead of it.
+        var walkStart: TreePath?
     }
 
     /// - Returns: whether it is a database that is in the snapshot as it was at one moment; `nil` for an unchanged file or a link, of which that is not known.
@@ -125,6 +127,7 @@ extension TreeWalk {
                             + "\(error)")
                     return (nil, true)
                 }
+                guard file.walkStart == nil else { throw LeftToWalk() }
                 report(
                     system,
                     "cannot make a consistent copy of this database, so it was saved as a plain file and may not "
@@ -137,6 +140,7 @@ extension TreeWalk {
                     + "to save the file as it is, back up once with --force-read")
             return (nil, true)
         }
+        guard file.walkStart == nil || exceptions.streams.contains(system) else { throw LeftToWalk() }
         var breaks = breaks(in: file)
         if let content { return (try await intake.small(entry, content, at: system, breaks), false) }
         breaks.earlier = try await earlierProgress(in: file)

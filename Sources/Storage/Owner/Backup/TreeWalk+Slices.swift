@@ -5,9 +5,11 @@ struct WalkPlace: Sendable {
     /// The first entry that is not in the manifest.
     let next: TreePath
     /// Of the entries before it.
-    let counts: BackupProgress
+    var counts: BackupProgress
     /// Set if `next` is being read.
     var file: OpenFile?
+    /// Of databases that were read ahead of the walk.
+    var earlyChunks: [ChunkID] = []
 
     struct OpenFile: Sendable {
         /// See `FileBreak.take`.
@@ -23,6 +25,9 @@ extension TreeWalk {
     func endSlice(at place: WalkPlace) async throws {
         try await bundle.close()
         try await flush(all: true)
+        var place = place
+        place.counts = withoutEarly(place.counts)
+        place.earlyChunks = try await earlyChunks()
         try await checkpoints.endSlice(at: place, annex: annex)
         // A prune may have run meanwhile.
         stored = []
@@ -34,6 +39,7 @@ extension TreeWalk {
         return FileBreak { [checkpoints] in
             checkpoints.slices.isDue
         } take: { [before] runs, stamp in
+            if let start = file.walkStart { return try await self.endSlice(before: start, keeping: runs, borrowed) }
             let open = WalkPlace.OpenFile(runs: runs, stamp: await self.lasting(stamp, of: file), borrowed: borrowed)
             try await self.endSlice(at: WalkPlace(next: file.path, counts: before, file: open))
         }

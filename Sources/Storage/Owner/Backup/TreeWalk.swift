@@ -30,6 +30,8 @@ actor TreeWalk {
         var places: [SourcePlace] = []
         /// Files that programs write. If one fails, the snapshot keeps the last good version.
         var streams: Set<SystemPath> = []
+        /// Mount points whose content the place that is read instead may lack.
+        var omittedMounts: Set<SystemPath> = []
 
         func isUnchanged(_ entry: SourceEntry, in folder: SystemPath, _ cached: CachedFile?, on volumes: VolumeTable)
             -> Bool
@@ -57,11 +59,15 @@ actor TreeWalk {
     var stored: Set<ChunkID> = []
     static let storedMax = 16_384
     var links = LinkTable()
-    private(set) var volumes = VolumeTable()
+    var volumes = VolumeTable()
     /// Those that are in the snapshot as they were at one moment, in order.
     var databases: [SavedDatabase] = []
     /// Those of them that are not what the last backup had.
     var newVersions: [SavedDatabase] = []
+    /// Databases that were read ahead of the walk, until it comes to them.
+    var early: [SystemPath: EarlyFile] = [:]
+    /// Of the one that is being read.
+    var openEarlyChunks: Set<ChunkID> = []
     private(set) var facts = SourceFacts()
     private(set) var annex = ManifestAnnex()
     /// Regular files, under each of their names.
@@ -106,11 +112,14 @@ actor TreeWalk {
     }
 
     /// Backs up the roots.
-    /// - Parameter named: all that was named, also what lies in a root.
-    func run(roots: [Root], named: [SystemPath]) async throws {
+    /// - Parameters:
+    ///   - named: all that was named, also what lies in a root.
+    ///   - first: read before anything is listed.
+    func run(roots: [Root], named: [SystemPath], first: [DatabaseSearch.Found]) async throws {
         self.named = NamedPaths(named)
         unreached = self.named.all
         judgesRoots = roots.count <= Self.judgedRootsMax
+        if let start = roots.first?.path { try await readEarly(first, before: start, seenAt: beganAt) }
         var rest = roots[...]
         while let parent = rest.first?.path.parent {
             let siblings = rest.prefix { $0.path.parent == parent }
@@ -123,6 +132,9 @@ actor TreeWalk {
         for path in named where unreached.remove(path) != nil {
             report(path, "not backed up: the path became unreachable during the backup")
         }
+        // Those that were deleted meanwhile.
+        let counts = withoutEarly(progress.value)
+        progress.update { ($0.files, $0.bytes) = (counts.files, counts.bytes) }
         try await bundle.close()
         try await flush(all: true)
     }
@@ -209,6 +221,8 @@ actor TreeWalk {
         }
         if listing.names?.isEmpty == true, await isOmittedSubvolume(entry, at: system) {
             facts.add(SourceWarning(.subvolume, at: path))
+        } else if listing.names?.isEmpty == true, exceptions.omittedMounts.contains(system) {
+            facts.add(SourceWarning(.subvolume, at: path, detail: "it is a mount point"))
         }
         if listing.names != nil || !listing.entries.isEmpty { try await visit(listing, in: folder, seenAt: seenAt) }
     }
@@ -363,7 +377,7 @@ actor TreeWalk {
                 let file = File(
                     entry: entry, path: path, system: system, directory: folder.system, cached: cached[entry.name],
                     hasMore: companions.holdMore(than: entry.name), seenAt: seenAt)
-                var isDatabase = try await visitFile(file) { await contents.content(at: index) }
+                var isDatabase = try await arrive(at: file) { await contents.content(at: index) }
                 guard companions.isInUse(entry.name) else { continue }
                 if isDatabase == nil { isDatabase = await intake.isDatabase(at: system) }
                 if isDatabase == true { complete.insert(entry.name) }

@@ -71,7 +71,11 @@ extension OwnerService {
         let (paths, ignoresCase) = (set.paths.map { Array($0.utf8) }, set.excludesIgnoreCase)
         var task = await task(
             backingUp: paths, without: ignoresCase ? [] : patterns, orAnyCaseOf: ignoresCase ? patterns : [])
-        if !set.locations.isEmpty { await read(set.locations.map { Array($0.utf8) }, as: paths, in: &task) }
+        if !set.locations.isEmpty {
+            await read(set.locations.map { Array($0.utf8) }, as: paths, in: &task)
+            let live = await mountsOmitted(from: task)
+            task.places += live.map { SourcePlace($0, at: $0) }
+        }
         addDumps(of: set, to: &task)
         task.ignoresInodes = set.ignoresInodes
         task.label = label

@@ -18,6 +18,21 @@ extension OwnerService {
         }
     }
 
+    /// The mounts below the task's paths that are no mounts in the places where those are read. A snapshot of a file system
+    /// has only their mount points.
+    func mountsOmitted(from task: BackupTask) async -> [SystemPath] {
+        let mounts = await tree.mountPoints()
+        var omitted: [SystemPath] = []
+        for mount in mounts.sorted(by: { $0.lexicographicallyPrecedes($1) }) {
+            let location = task.places.location(of: mount)
+            guard !mounts.contains(location), !task.places.contains(where: { $0.name == mount }),
+                (try? await tree.entry(at: location)) != nil
+            else { continue }
+            omitted.append(mount)
+        }
+        return omitted
+    }
+
     func addDumps(of set: BackupSet, to task: inout BackupTask) {
         guard let runner = sets.sources.dumps else { return }
         let attributes = EntryAttributes(
@@ -41,7 +56,8 @@ extension OwnerService {
         if task.places.isEmpty {
             task.places = task.paths.filter { !dumps.contains($0) }.map { SourcePlace($0, at: $0) }
         }
-        let live = task.places
+        // Mounts that are read live come last.
+        let live = Array(task.places.prefix { [paths = task.paths] in paths.contains($0.name) })
         var folders: [SystemPath] = []
         for place in live {
             let isFolder = (try? await tree.entry(at: place.location))?.kind == .directory
@@ -49,6 +65,8 @@ extension OwnerService {
                 isFolder
                     ? place.location : Array(place.location[..<(place.location.lastIndex(of: UInt8(ascii: "/")) ?? 0)]))
         }
+        // Rows name files, so the dumps must be the older.
+        for (index, stream) in task.streams.enumerated() { task.streams[index] = await stream.begun() }
         let snapshots: any FrozenFolders
         do { snapshots = try await helper.freeze(folders) } catch {
             throw Failure(

@@ -4,12 +4,7 @@ import QuloudCrypto
 /// Databases are taken from a copy of one moment. Of the pages only those are placed that the last version did not have: the others are segments
 /// of the same chunks, so that audits, healing, restores and forgetting know nothing of databases.
 extension FileIntake {
-    func isDatabase(at path: SystemPath) async -> Bool {
-        guard let file = try? await tree.open(path),
-            let start = try? await file.read(at: 0, count: DatabaseFormat.headerCount)
-        else { return false }
-        return DatabaseFormat.isDatabase(start)
-    }
+    func isDatabase(at path: SystemPath) async -> Bool { await tree.hasDatabase(at: path) }
 
     /// What the last backup has of a database.
     struct EarlierDatabase: Sendable {

@@ -143,7 +143,11 @@ package struct BackupRequest: Operation {
         var task = await owner.task(
             backingUp: paths.map(\.bytes), without: excludes.map(\.bytes),
             orAnyCaseOf: (caselessExcludes ?? []).map(\.bytes))
-        if let savedAs { await owner.read(paths.map(\.bytes), as: [savedAs.bytes], in: &task) }
+        if let savedAs {
+            await owner.read(paths.map(\.bytes), as: [savedAs.bytes], in: &task)
+            // Not read live: the folder may be an old snapshot, or have nothing to do with what has that name here.
+            task.omittedMounts = Set(await owner.mountsOmitted(from: task))
+        }
         task.ignoresInodes = ignoresInodes == true
         if let stream {
             task.paths = [stream.path]
