@@ -3,12 +3,15 @@
 import io
 import os
 import re
+import subprocess
+import sys
 import zipfile
 from pathlib import Path
 
 import servers
 from disks import Disk
 from machine import Machine
+from network import ROOT
 from own_stores import new_machine
 from story import eventually, expect
 from user import User
@@ -27,6 +30,8 @@ print(connection.getresponse().headers["Location"])'"""
 
 
 def story(internet):
+    manual = internet.package(internet.program) / "share/quloud/manual"
+    subprocess.run([sys.executable, "-B", ROOT / "scripts/lib/package/manual_html.py", manual], check=True)
     home = internet.home()
     laptop = Machine(home, "laptop")
     # Chromium drops all requests when an address appears, as a link-local one would.
@@ -118,6 +123,17 @@ class Days:
         self.user.sees("The preview shows what each pattern matches")
         self._press("Close", "Save")
         self.user.sees("share Restorable")
+
+    def help_opens_the_manual(self):
+        self._visit(self.nas, "Restore", "Help")
+        # The link opens a new tab, which this browser cannot steer.
+        self.user.open(self.user.until("document.querySelector('dialog[open] a')?.href", "Help has a link"))
+        self.user.sees("Restoring files")
+        self.user.until("getComputedStyle(document.body).maxWidth !== 'none'", "the page has its style")
+        self._picture("manual")
+        self.user.press("Quloud manual")
+        self.user.sees("Each task has one page")
+        self._visit(self.nas, "Backups")
 
     def the_overview_suggests_mail_and_it_is_tested(self):
         inbox = servers.start_mail(self.nas)

@@ -37,6 +37,7 @@ def sets_up(engine):
     compose(engine, "up", "--detach")
     browser = opens_the_link(engine)
     engine.does("podman", "healthcheck", "run", NODE)
+    browser.reads_the_manual()
     offer = browser.ask("setup")
     expect(offer["isInContainer"] and "warning" not in offer, "the wizard answers as nas.local, and knows the container", offer)
     return browser, browser.creates_a_node(name="attic", address=ADDRESS, pageHost="nas.local")

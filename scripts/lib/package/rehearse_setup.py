@@ -39,6 +39,7 @@ def waits_for_setup(machine: Machine, said: str) -> None:
 
 def edits(machine: Machine, browser: Browser) -> None:
     machine.does(f"mkdir /srv/papers && echo lease >/srv/papers/lease && echo '# a line of mine' >>{CONFIGURATION}")
+    browser.reads_the_manual()
     browser.adds_a_set("papers", "/srv/papers")
     text = machine.does(f"cat {CONFIGURATION} && echo '# another' >>{CONFIGURATION}")
     expect("/srv/papers" in text and "# a line of mine" in text, "the browser and root both edit node.toml", text)

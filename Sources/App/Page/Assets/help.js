@@ -1,4 +1,4 @@
-// The help of each view. It is part of the page, so that it is there without the internet.
+// The help of each view. The node serves the manual too, so both are there without the internet.
 import { button, show } from "./dialogs.js";
 import { h, quiet } from "./dom.js";
 
@@ -32,10 +32,18 @@ const HELP = {
     "Changes take effect at once. The configuration file has more options, among them those that run commands, which a browser may not set."],
 };
 
+/**
+ * In a new tab, so that a half-filled form stays as it is.
+ * @type {(page: string, text: string) => HTMLElement}
+ */
+function manualLink(page, text) {
+  return h("a", { href: `manual/${page}.html`, target: "_blank" }, text);
+}
+
 /** @type {(view: () => string) => HTMLElement} */
 export function helpButton(view) {
   return button("Help", () => {
     const [guide, ...paragraphs] = HELP[view()] ?? HELP[view().split("/")[0]] ?? HELP.overview;
-    return show("Help", paragraphs.map((text) => h("p", {}, text)), quiet("The manual has more in ", h("code", {}, `docs/${guide}.md`), ". The Debian package installs it in ", h("code", {}, "/usr/share/doc/quloud"), "."));
+    return show("Help", paragraphs.map((text) => h("p", {}, text)), quiet(manualLink(guide, "Read the guide"), " or ", manualLink("index", "browse the manual"), "."));
   }, { class: "link" });
 }

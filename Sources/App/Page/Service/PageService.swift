@@ -92,6 +92,9 @@ package struct PageService: Sendable {
         }
         guard request.method != .put else { return Self.nothing }
         if request.method != .post, place.count == 1, let asset = PageAssets.named(place[0]) { return asset }
+        if request.method != .post, place.first == "manual" {
+            return await ManualFiles.installed.answer(Array(place.dropFirst()))
+        }
         let call = Call(request: request, service: self)
         if request.method == .post, place == ["api", "v1", "session"] { return try await SignIn.open(call) }
         if request.method != .post, place == ["api", "v1", "access"] {
