@@ -180,7 +180,10 @@ import Testing
                 await #expect(throws: TreeError.collides) { try await tree.look(at: .of("LARGE")) }
                 await #expect(throws: TreeError.collides) { try await tree.makeDirectory(.of("Large")) }
                 let found = TestFolder(path: root)
-                #expect(try found.names() == ["README", "large", "same"])
+                // FUSE shows a removed file under such a name until its last descriptor is closed, also one that
+                // another test's child process has inherited.
+                let names = try found.names().filter { !$0.hasPrefix(".fuse_hidden") }
+                #expect(names == ["README", "large", "same"], "\(names)")
                 #expect(try found.content("README") == "one" && found.content("same") == "\u{1}\u{2}\u{3}")
                 let again = await tree.makeFiles([try small("README", "three")])[0]
                 if overwrite { _ = try again.get() } else { #expect(throws: TreeError.taken) { try again.get() } }
