@@ -92,7 +92,9 @@ final class NATSCore: @unchecked Sendable {
     // MARK: - Opening and closing (on the queue)
 
     /// First connect, with a diagnosis when it fails.
-    func open() throws(NATSError) {
+    func open() throws(NATSError) { try settings.unlessRefused(openNow) }
+
+    private func openNow() throws(NATSError) {
         if settings.routes == nil {
             let server = try greetAny()
             events.update { $0.server = server }
@@ -216,7 +218,7 @@ final class NATSCore: @unchecked Sendable {
     private func reopen() {
         guard !closing, handle == nil else { return }
         do throws(NATSError) {
-            try connect()
+            try settings.unlessRefused(connect)
             refreshServer()
             events.update { $0.cameBack() }
             events.send(.reconnected)

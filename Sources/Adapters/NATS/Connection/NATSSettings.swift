@@ -49,6 +49,8 @@ package struct NATSSettings: Sendable, Equatable {
     package var inbox = "quloud"
     /// Further addresses of the same broker; nil leaves the choice among `urls` to the library.
     package var routes: BrokerRoutes?
+    /// nil tries a refused login again without a pause.
+    package var refusals: RefusedLogins?
 
     package init(
         urls: [String], name: String = "quloud", credentials: Credentials = .none, tls: TLS? = nil,

@@ -146,9 +146,13 @@ package enum BrokerDoor {
 
     /// Whether a login works, as soon as the broker knows of it.
     package static func tryLogin(_ broker: NATSSettings, attempts: Int = 20) async throws(FabricError) {
+        var insistent = broker
+        insistent.refusals = nil
         for attempt in 1... {
             do throws(NATSError) {
-                return await (try NATSConnection.connect(broker)).close()
+                await (try NATSConnection.connect(insistent)).close()
+                broker.refusals?.forget()
+                return
             } catch {
                 guard error.kind == .authorizationViolation, attempt < attempts else { throw FabricError(error) }
             }

@@ -16,12 +16,21 @@ extension NATSProvider {
             return .refused
         }
         guard failure.kind == .denied else {
+            // The broker that comes back may be a recovered one.
+            if failure.kind == .unreachable { door.note(nil) }
             // In a cluster, a member passes a host with another authority by, and finds nobody at a co-host's server.
             if [.unreachable, .nobody].contains(failure.kind) { await offerEscrow() }
             return .unanswered
         }
+        if let last = door.standing() { return last }
+        let outcome = await knock(showing: known.bytes)
+        door.note(outcome == .admitted ? nil : outcome)
+        return outcome
+    }
+
+    private func knock(showing roster: [UInt8]) async -> Readmission {
         do throws(FabricError) {
-            if !known.bytes.isEmpty { _ = try await BrokerDoor.visit(settings).ask(known.bytes) }
+            if !roster.isEmpty { _ = try await BrokerDoor.visit(settings).ask(roster) }
         } catch {
             // The door of a recovered host is open, though it may not be attended yet.
             guard error.kind == .denied else { return .unanswered }

@@ -48,6 +48,8 @@ struct NATSProvider: Sendable {
     let hub: BrokerIdentity?
     let directory: DataDirectory
     private let log: FabricLog
+    /// What came of the last visits to the door after a refused login.
+    let door = RefusalMemory<Readmission>(SystemTime())
 
     /// Starts the embedded broker if the configuration says so, or takes the address it names.
     /// - Parameter identity: the node's, which signs what it sends.
@@ -63,6 +65,7 @@ struct NATSProvider: Sendable {
         case .urls(let urls):
             var settings = try settings(urls, configuration.fabric)
             settings.routes = routes(configuration, directory: directory)
+            settings.refusals = RefusedLogins(SystemTime())
             settings.inbox = FabricPermissions.inbox(of: node)
             return NATSProvider(
                 settings: settings, identity: identity, fabric: fabric, broker: nil, hub: nil,

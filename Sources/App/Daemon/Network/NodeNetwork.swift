@@ -2,6 +2,7 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudLinks
+import QuloudNATS
 import QuloudReachability
 import QuloudRuntime
 import QuloudServices
@@ -79,6 +80,13 @@ final class NodeNetwork: Sendable {
         status.dropSourcePorts(of: paths)
         status.mark(punched: links?.punchedPeers ?? [])
         return status
+    }
+
+    /// The node may have joined again, so the broker is worth asking at once.
+    func forgetRefusals() {
+        provider.value?.settings.refusals?.forget()
+        provider.value?.door.note(nil)
+        strangers.refusal.note(nil)
     }
 
     func noteServing(_ isHolder: Bool) {

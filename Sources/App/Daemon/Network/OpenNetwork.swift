@@ -26,6 +26,8 @@ final class OpenNetwork: Sendable {
     let holder: RoleConnection<any HolderFabric>
     /// Of the holder.
     let control = Latest<BrokerControl?>(nil)
+    /// Why the host has last declined to give this node a login.
+    let refusal = RefusalMemory<any Error>(SystemTime())
     private let rates = Latest((total: RateRule(), each: RateRule()))
 
     static let unconnected = FabricError(.unreachable, "not connected to the open network")
@@ -38,6 +40,18 @@ final class OpenNetwork: Sendable {
             each: { [rates] in rates.value.each.rate(at: time.now) }, time: time)
         owner.slot.set(.failure(Self.unconnected))
         holder.slot.set(.failure(Self.unconnected))
+    }
+
+    /// Asks the host for a login, unless its last refusal still stands.
+    func unlessRefused(_ ask: () async throws -> Void) async throws {
+        if let standing = refusal.standing() { throw standing }
+        do {
+            try await ask()
+            refusal.note(nil)
+        } catch {
+            refusal.note(error is FabricError || Task.isCancelled ? nil : error)
+            throw error
+        }
     }
 
     func disconnectHolder() async {

@@ -49,6 +49,7 @@ final class Reloader: Sendable {
         let changed = new.changedKeys(since: running)
         let files = Self.files(of: new)
         guard let supervisor = try await supervisor.value()() else { throw CancellationError() }
+        node.network.forgetRefusals()
         let restarted: [ComponentName]
         do {
             restarted = try await supervisor.reconfigure(

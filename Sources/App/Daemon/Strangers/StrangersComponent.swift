@@ -77,12 +77,14 @@ struct StrangersComponent: Component {
     private func connect(_ logins: Logins) async throws {
         if let link = logins.link, try await !logins.own.isAdmitted() {
             let seat = (owner.value?.service.context.keys).map(link.seat(of:)) ?? link.seat(of: environment.keys)
-            try await OpenJoining.enter(link, at: logins.provider.settings, as: environment.keys, seat: seat)
+            try await open.unlessRefused {
+                try await OpenJoining.enter(link, at: logins.provider.settings, as: environment.keys, seat: seat)
+            }
             try await BrokerDoor.tryLogin(logins.provider.settings, attempts: OpenJoining.loginAttempts)
         }
         guard needsAlias else { return }
         if try await !logins.alias.isAdmitted() {
-            try StrangerAnswer(encoded: try await enrol(logins)).admission()
+            try await open.unlessRefused { try StrangerAnswer(encoded: try await enrol(logins)).admission() }
             try await BrokerDoor.tryLogin(logins.aliasProvider.settings, attempts: OpenJoining.loginAttempts)
         }
         try await open.owner.connectIfWanted(logins.aliasProvider.owner)

@@ -61,10 +61,12 @@ extension PeerLinks {
             let woken = Promise<Void>()
             state.withLock { $0.wake = woken }
             var pause: Duration = .seconds(3600)
+            let isRefused = settings.isRefused()
             for peer in kept {
                 let (known, isRelayAway) = state.withLock { ($0.peers[peer] ?? Peer(), $0.isRelayAway) }
+                let isUrgent = isRelayAway && !isRefused
                 guard known.sessions.isEmpty, known.attempt == nil,
-                    let due = isRelayAway ? known.redial.nextAttemptWithoutRelay : known.redial.nextIdleAttempt
+                    let due = isUrgent ? known.redial.nextAttemptWithoutRelay : known.redial.nextIdleAttempt
                 else { continue }
                 let left = due - time.uptime
                 if left > .zero { pause = min(pause, left) } else { attempt(peer, isForced: true) }

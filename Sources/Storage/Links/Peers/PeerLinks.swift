@@ -19,6 +19,8 @@ package struct LinkSettings: Sendable {
     package var network: @Sendable () -> OwnNetwork = { OwnNetwork() }
     /// The broker host, and where this node reaches its broker. The host may not know its own public address.
     package var broker: @Sendable () -> (host: NodeID?, addresses: [LinkAddress]) = { (nil, []) }
+    /// The broker refuses this node, so the members will too.
+    package var isRefused: @Sendable () -> Bool = { false }
     /// nil if this process punches no holes.
     package var puncher: @Sendable () -> (any HolePuncher)? = { nil }
 

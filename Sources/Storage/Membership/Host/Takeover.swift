@@ -9,6 +9,8 @@ package final class Takeover: Sendable {
     private let record: Mutex<TakeoverRecord>
     private let formerKey: Bytes32
     private let context: MembershipContext
+    /// The former host may have come back, and removed this node.
+    private let refusal: RefusalMemory<FabricError>
 
     static let repeatEvery: Duration = .seconds(30)
     static let formerHostPatience: Duration = .seconds(90 * 86_400)
@@ -19,6 +21,7 @@ package final class Takeover: Sendable {
         record = Mutex(saved)
         formerKey = key
         self.context = context
+        refusal = RefusalMemory(context.time)
     }
 
     /// Runs until cancelled.
@@ -60,13 +63,18 @@ package final class Takeover: Sendable {
     /// It is repeated, because the former host keeps it only in memory.
     private func tellFormerHost(_ notice: [UInt8], unlessAmong members: [Member], _ visitor: any BrokerVisitor) async {
         guard let former = record.withLock(\.formerHost), context.time.now.milliseconds < former.toldUntil,
-            !members.contains(where: { $0.node.description == former.node })
+            !members.contains(where: { $0.node.description == former.node }), refusal.standing() == nil
         else { return }
-        for address in former.addresses {
-            let answer = try? await withoutAwaitingCancellation {
-                try await visitor.ask(notice, at: address, trusting: Array(former.authority.utf8), logsIn: true)
-            }
-            if answer != nil || Task.isCancelled { return }
+        var denial: FabricError?
+        defer { refusal.note(denial) }
+        for address in former.addresses where !Task.isCancelled {
+            do {
+                _ = try await withoutAwaitingCancellation {
+                    try await visitor.ask(notice, at: address, trusting: Array(former.authority.utf8), logsIn: true)
+                }
+                denial = nil
+                return
+            } catch let error as FabricError where error.kind == .denied { denial = error } catch { continue }
         }
     }
 
