@@ -47,7 +47,7 @@ package final class LinkedOwnerFabric: OwnerFabric {
     ) async throws(FabricError) -> Answer {
         var hadLink = false
         func direct(_ waiting: PeerLinks.Waiting) async throws(FabricError) -> Answer? {
-            guard let session = await links.holderSession(node, for: kind, waiting: waiting) else { return nil }
+            guard let session = await links.session(with: node, for: kind, waiting: waiting) else { return nil }
             hadLink = true
             let question = LinkMessage.question(kind, request(.link(of: links.node)))
             let response: LinkSession.Response?

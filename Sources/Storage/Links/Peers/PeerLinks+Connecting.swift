@@ -27,10 +27,19 @@ extension PeerLinks {
     }
 
     /// The link for a request. `.once` means that the relay is away, and then any request may open one.
-    func holderSession(_ peer: NodeID, for kind: QuestionKind, waiting: Waiting) async -> LinkSession? {
+    func session(with peer: NodeID, for kind: QuestionKind, waiting: Waiting) async -> LinkSession? {
+        // The relay comes first, because only it tells at once that a node without a holder is not listening.
+        if waiting == .once, !OpeningRule.needsHolder(kind) { return await daemonSession(peer) }
         let peers = state.withLock(\.members.count)
         guard waiting == .once || OpeningRule.opensLink(kind, amongPeers: peers) else { return holderSession(peer) }
         return await holderSession(peer, waiting: waiting)
+    }
+
+    /// A link to a node's daemon, whether or not that is a holder. Only a daemon listens, and so has addresses.
+    private func daemonSession(_ peer: NodeID) async -> LinkSession? {
+        func linked() -> LinkSession? { sessions(with: peer).first { $0.hello?.addresses.isEmpty == false } }
+        if let session = holderSession(peer) ?? linked() { return session }
+        return await holderSession(peer, waiting: .once) ?? linked()
     }
 
     /// Whether any holder is linked, after trying those that were before.
@@ -123,6 +132,11 @@ extension PeerLinks {
             }
         }
         throw failure
+    }
+
+    /// What a linked peer says that its addresses are.
+    package func addresses(toldBy peer: NodeID) -> [LinkAddress] {
+        sessions(with: peer).flatMap { $0.hello?.addresses ?? [] }
     }
 
     /// Answers a `link` request, and dials back, since the other side may be unable to reach this one.

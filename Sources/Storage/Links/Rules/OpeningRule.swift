@@ -6,6 +6,9 @@ enum OpeningRule {
     /// Links that are restored without work asking for them, and that one survey tries.
     static let keptMax = 32
 
+    /// Any daemon may answer the others.
+    static func needsHolder(_ kind: QuestionKind) -> Bool { ![.room, .table, .job].contains(kind) }
+
     static func opensLink(_ kind: QuestionKind, amongPeers peers: Int) -> Bool {
         switch kind {
         case .room, .job, .trust: peers <= keptMax
