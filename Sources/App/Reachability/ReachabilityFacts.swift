@@ -21,6 +21,7 @@ package struct ReachabilityFacts: Sendable {
     private let broker: Listener?
 
     package var interfaces = Interfaces()
+    package var isInContainer = Container.isHere
     /// The address from which the broker sees this node connect.
     var seen: IPAddress?
     var routerAddress: IPAddress?
@@ -108,7 +109,8 @@ package struct ReachabilityFacts: Sendable {
     package var advice: ReachAdvice {
         var advice = ReachAdvice()
         advice.ownAddresses = isOnLoopback ? [] : interfaces.addresses.map(\.ip.description)
-        advice.mainAddress = isOnLoopback ? nil : mainAddress?.description
+        advice.mainAddress = isOnLoopback ? nil : (containerHost ?? mainAddress)?.description
+        advice.isInContainer = isInContainer ? true : nil
         advice.routerAddress = routerAddress?.description
         advice.seenAddress = Self.publicIPv4(seen)?.description
         advice.hasPublicHost = link?.publicHost != nil || broker?.publicHost != nil
@@ -132,6 +134,15 @@ package struct ReachabilityFacts: Sendable {
         return brokerEndpoints.first.map {
             ReachAdvice.Broker(host: $0.ip.description, port: $0.port, listenPort: broker.port)
         }
+    }
+
+    /// The LAN address of the machine that runs the container, which only the configuration can tell.
+    private var containerHost: IPAddress? {
+        guard isInContainer else { return nil }
+        let named = [link?.publicHost ?? links.publicHost, broker?.publicHost ?? ""].compactMap {
+            IPAddress(literal: $0)
+        }
+        return named.first { !$0.isIPv6 && $0.scope == .privateNetwork }
     }
 
     private var mainAddress: IPAddress? {

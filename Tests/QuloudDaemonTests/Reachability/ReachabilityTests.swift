@@ -32,6 +32,23 @@ import Testing
         return facts
     }
 
+    @Test(arguments: ["", "nas.local", "192.168.1.5"])
+    func aContainerHasItsPortsForwardedToItsHost(publicHost: String) throws {
+        var configuration = Configuration()
+        (configuration.broker.listen, configuration.broker.publicHost) = ("0.0.0.0:4222", publicHost)
+        var facts = ReachabilityFacts(configuration, linkPort: 4223, brokerPort: 4222)
+        let own = try ip("172.17.0.2")
+        facts.interfaces = Interfaces(
+            addresses: [.init(own, lanPrefix: 16)], gateway: Interfaces.Gateway(router: try ip("172.17.0.1"), own: own))
+        facts.isInContainer = true
+        let invited = try #require(facts.advice.broker)
+        let warning = try #require(facts.advice.warning(forBrokerAt: invited.host, port: 4222))
+        let target = publicHost == "192.168.1.5" ? publicHost : "the machine that runs the container"
+        #expect(warning.contains("forward TCP port 4222 on the router to \(target);"))
+        #expect(warning.contains("172.17.0.2 is the container's own") == publicHost.isEmpty)
+        #expect(facts.advice.remedy(forClosed: 4223, of: .links) == "forward TCP port 4223 on the router to \(target)")
+    }
+
     @Test func aHostAtHomeNamesEveryWayIn() throws {
         var configuration = host
         (configuration.links.publicHost, configuration.broker.publicHost) = ("home.example:14223", "hub.example:14222")

@@ -7,6 +7,7 @@ extension ReachAdvice {
         package let remedy: String
     }
 
+    private static let containerHost = "the machine that runs the container"
     private static let ipv6OrVPN = "use IPv6 or a VPN on both machines"
 
     /// What `quloud invite` says about the address that it prints; nil if nothing is known to be in the way.
@@ -30,6 +31,13 @@ extension ReachAdvice {
                 problem: "the broker's address \(host) belongs to a VPN or to carrier-grade NAT, so machines on the "
                     + "internet cannot connect to it",
                 remedy: "add the other machine to the same VPN, or set broker.public_host to a public address")
+        }
+        if isInContainer == true, ownAddresses.contains(host), !hasPublicHost, ip?.scope != .global {
+            return Barrier(
+                problem: "the broker's address \(host) is the container's own, so other machines can connect only if "
+                    + "it uses the host's network",
+                remedy: "set broker.public_host to the address of \(Self.containerHost); for machines on the internet, "
+                    + publishing(broker?.listenPort ?? port))
         }
         if isLocalName || ip != nil && ip?.scope != .global {
             return Barrier(
@@ -112,6 +120,11 @@ extension ReachAdvice {
         guard isBehindRouter else { return "allow TCP port \(port) in this machine's firewall" }
         if let external = mapping(of: service)?.externalPort {
             return "allow TCP port \(port) in this machine's firewall (the router already forwards port \(external))"
+        }
+        // A container's gateway is not the router, so it cannot ask that either.
+        guard isInContainer != true else {
+            let target = ownAddresses.contains(mainAddress) ? Self.containerHost : mainAddress
+            return "forward TCP port \(port) on the router to \(target)"
         }
         let byHand = "forward TCP port \(port) on the router to \(mainAddress)"
         return mappings == nil ? byHand + " (`quloud config set links.map_ports true` asks the router to)" : byHand

@@ -4,6 +4,8 @@ package struct ReachAdvice: Codable, Sendable, Equatable {
     package var ownAddresses: [String] = []
     /// Its main IPv4 address, to which a router would forward ports.
     package var mainAddress: String?
+    /// Present in Quloud's container image. `mainAddress` is then the host's, if the configuration names it.
+    package var isInContainer: Bool?
     /// The external address that the router reports over UPnP.
     package var routerAddress: String?
     /// The public IPv4 address from which the broker sees this node connect.
