@@ -36,13 +36,17 @@ package struct Drill: Sendable {
         self.observer = observer
     }
 
-    /// Takes `count` files at random, and those that earlier drills found fault with.
+    /// Takes `count` files at random, and those that earlier drills found fault with. Checks that dumps are complete.
     package func run(_ snapshot: Snapshot, files count: Int) async throws -> DrillResult {
         let start = context.time.uptime
         var record = try await context.observed(DrillRecord.self, of: snapshot.series) ?? DrillRecord()
         var sample = DrillSample(count: count, besides: Set((record.failed + record.differing).prefix(Self.retriedMax)))
+        var ends = DumpEnds(of: snapshot)
         try await ManifestReader(context).records(of: snapshot) { records in
-            for record in records { sample.note(record, context.entropy) }
+            for record in records {
+                sample.note(record, context.entropy)
+                ends.note(record)
+            }
         }
         let files = sample.finish(context.entropy)
         let time = context.time
@@ -57,6 +61,12 @@ package struct Drill: Sendable {
             files: outcome.whole.count, bytes: outcome.bytes, compared: outcome.compared,
             failed: files.map(\.path).filter { !outcome.whole.contains($0) }, firstFile: outcome.firstFile)
         for file in files where outcome.differing.contains(file.path) { try await judge(file, of: snapshot, &result) }
+        for dump in ends.dumps where !result.failed.contains(dump.path) {
+            guard let problem = try await problem(of: dump) else { continue }
+            if outcome.whole.contains(dump.path) { result.files -= 1 }
+            result.failed.append(dump.path)
+            observer(.note(Note(.fileUnrestored, subject: dump.path.description, problem)))
+        }
         (record.failed, record.differing) = (result.failed, result.differing)
         try await context.keep(record, of: snapshot.series)
         return result
@@ -65,16 +75,38 @@ package struct Drill: Sendable {
     /// An outage fails every file of a drill, and must not make each later drill longer.
     private static let retriedMax = 100
 
+    private func content(of segment: Segment) async throws -> [UInt8] {
+        let chunk = try await ChunkFetcher(context).open(segment.chunk)
+        guard let range = chunk.range(of: segment.length, at: segment.chunkOffset) else { throw ManifestError.damaged }
+        let bytes = Array(chunk.payload[range])
+        guard SHA256.tree(bytes) == segment.digest else { throw ManifestError.damaged }
+        return bytes
+    }
+
+    /// A dump that was cut off comes back exactly as it was saved, and may load without an error.
+    private func problem(of dump: DumpEnds.Dump) async throws -> String? {
+        do {
+            if !dump.isOfServer {
+                guard let first = dump.first, DumpFormat.isStart(try await content(of: first)) else { return nil }
+            }
+            var end: [UInt8] = []
+            for segment in dump.last.reversed() where end.count < DumpFormat.endSize {
+                end = try await content(of: segment) + end
+            }
+            guard !DumpFormat.isEnd(end) else { return nil }
+            return
+                "this dump is incomplete: it lacks its program's closing comment; dump the database and back up again"
+        } catch  where error is ChunkUnavailable || error is ManifestError || error is SealError {
+            return Failure(explaining: error).message
+        }
+    }
+
     private func restoreRanges(of file: DrillSample.File, into target: ComparingTree) async throws {
         let compared = await target.makeFile(file.path, size: file.size, continuing: nil)
         do {
             for segment in file.segments.items {
-                let chunk = try await ChunkFetcher(context).open(segment.chunk)
-                guard let range = chunk.range(of: segment.length, at: segment.chunkOffset),
-                    SHA256.tree(Array(chunk.payload[range])) == segment.digest
-                else { throw ManifestError.damaged }
-                try await compared.write(
-                    chunk.payload, from: range.lowerBound, count: range.count, at: segment.fileOffset)
+                let bytes = try await content(of: segment)
+                try await compared.write(bytes, from: 0, count: bytes.count, at: segment.fileOffset)
             }
             _ = try await compared.finish(size: file.size, attributes: file.attributes)
         } catch  where error is ChunkUnavailable || error is ManifestError || error is SealError {
