@@ -23,14 +23,20 @@ package struct DumpPrograms: DumpRunner {
 
     package var account: (user: UInt32, group: UInt32) { (geteuid(), getegid()) }
 
-    package func start(_ source: DumpSource) async throws(TreeError) -> SourceStream.Read {
-        try await start(source, password: nil, withData: true, patience: Self.patience)
+    package func start(_ source: DumpSource, omits: @Sendable (String) -> Void) async throws(TreeError)
+        -> SourceStream.Read
+    {
+        let read = try await start(source, password: nil, withData: true, patience: Self.patience, omits: omits)
+        // pg_dump turns its server's timeouts off, so it can wait for the backup.
+        guard source.server == .mariadb else { return read }
+        let spool = DumpSpool(of: read, in: directory.path)
+        return { (count) throws(TreeError) in try await spool.read(count) }
     }
 
     /// Dumps only the schema, and discards it.
     /// - Parameter password: instead of the saved one.
     func test(_ source: DumpSource, password: String?) async throws(TreeError) {
-        let read = try await start(source, password: password, withData: false, patience: .seconds(30))
+        let read = try await start(source, password: password, withData: false, patience: .seconds(30)) { _ in }
         while try await !read(1 << 16).isEmpty {}
     }
 
@@ -48,10 +54,11 @@ package struct DumpPrograms: DumpRunner {
         try KeyFile.write(Array(password.utf8), to: file(of: source), replacing: true)
     }
 
-    private func start(_ source: DumpSource, password given: String?, withData: Bool, patience: Duration)
-        async throws(TreeError) -> SourceStream.Read
-    {
+    private func start(
+        _ source: DumpSource, password given: String?, withData: Bool, patience: Duration, omits: (String) -> Void
+    ) async throws(TreeError) -> SourceStream.Read {
         let name = source.server == .postgresql ? "pg_dump" : "mariadb-dump"
+        var history = MariaDBHistory.absent
         let run: StreamingRun
         do {
             let (program, saved) = try await DataDirectory.files.run { [path = file(of: source)] in
@@ -62,31 +69,46 @@ package struct DumpPrograms: DumpRunner {
                     .notFound, "it is not installed; run `sudo apt-get install \(source.server.rawValue)-client`")
             }
             let password = (given ?? String(decoding: saved, as: UTF8.self)).filter { !$0.isNewline }
-            let (arguments, secret) = Self.call(for: source, password: password, withData: withData)
-            if source.server == .mariadb {
-                let login = arguments.prefix { $0 != "--single-transaction" }
-                try await Self.requireGrants(on: source.database, login: login, secret: secret)
-            }
-            run = try await Self.launch(program, arguments, secret: secret)
+            let call = DumpCall(source, password: password)
+            if source.server == .mariadb { history = try await Self.examine(source, by: call) }
+            run = try await Self.launch(program, call.arguments(withData: withData, history), secret: call.secret)
         } catch {
             throw TreeError(.failed, "cannot start \(name): \(Failure(explaining: error).message)")
         }
+        if case .leftOut(let reason) = history {
+            omits("the dump has only the current rows of system-versioned tables, not the earlier ones: \(reason)")
+        }
+        return Self.output(of: run, named: name, after: history.preamble, patience: patience)
+    }
+
+    private static func output(of run: StreamingRun, named name: String, after preamble: String, patience: Duration)
+        -> SourceStream.Read
+    {
+        let (unread, end) = (Latest(Array(preamble.utf8)), Latest<[UInt8]>([]))
         return { (count) throws(TreeError) in
-            let bytes: [UInt8]
-            do throws(Errno) { bytes = try await run.read(count, patience: patience) } catch {
+            var bytes = Array(unread.value.prefix(count))
+            unread.update { $0.removeFirst(bytes.count) }
+            do throws(Errno) { bytes += try await run.read(count - bytes.count, patience: patience) } catch {
                 throw TreeError(.failed, "\(name): \(error)")
             }
+            end.update { $0 = ($0 + bytes.suffix(DumpFormat.endSize)).suffix(DumpFormat.endSize) }
             guard bytes.count < count else { return bytes }
             let (exit, errors) = await run.wait()
             guard exit == .code(0) else {
-                let said = errors.replacing("\t", with: "").split(whereSeparator: \.isNewline).suffix(2).joined(
-                    separator: " ")
+                let said = lastLines(of: errors)
                 throw TreeError(
                     .failed,
                     said.isEmpty ? "\(name) stopped delivering data, or was killed" : "the dump failed: \(said)")
             }
+            guard DumpFormat.isEnd(end.value) else {
+                throw TreeError(.failed, "the dump failed: \(name) ended without its closing comment")
+            }
             return bytes
         }
+    }
+
+    private static func lastLines(of errors: String) -> String {
+        errors.replacing("\t", with: "").split(whereSeparator: \.isNewline).suffix(2).joined(separator: " ")
     }
 
     private static func launch(_ program: String, _ arguments: [String], secret: String) async throws -> StreamingRun {
@@ -95,15 +117,24 @@ package struct DumpPrograms: DumpRunner {
             program, arguments, environment: environment, secret: Array(secret.utf8), readable: readable)
     }
 
-    private static func requireGrants(on database: String, login: ArraySlice<String>, secret: String) async throws {
-        let run = try await launch("/usr/bin/mariadb", login + ["--batch", "--execute=SHOW GRANTS"], secret: secret)
-        let output = String(decoding: try await run.read(1 << 20, patience: .seconds(30)), as: UTF8.self)
-        // The dump itself says why a login fails.
-        guard await run.wait().0 == .code(0), !MariaDBGrants(output).showAll(of: database) else { return }
-        throw Failure(
-            .failed,
-            "the dump would lack triggers or stored routines; grant the login SELECT, SHOW VIEW, TRIGGER and EVENT on *.*"
-        )
+    /// Asks the server about what mariadb-dump would leave out in silence.
+    private static func examine(_ source: DumpSource, by call: DumpCall) async throws -> MariaDBHistory {
+        let question = [
+            "--batch", "--skip-column-names", "--execute=SHOW GRANTS; \(MariaDBHistory.query(for: source))",
+        ]
+        let run = try await launch("/usr/bin/mariadb", call.login + question, secret: call.secret)
+        let output = String(decoding: try await run.read(1 << 20, patience: .seconds(120)), as: UTF8.self)
+        let (exit, errors) = await run.wait()
+        guard exit == .code(0) else {
+            throw Failure(.failed, errors.isEmpty ? "the server does not answer" : lastLines(of: errors))
+        }
+        guard MariaDBGrants(output).showAll(of: source.database) else {
+            throw Failure(
+                .failed,
+                "the dump would lack triggers or stored routines; grant the login SELECT, SHOW VIEW, TRIGGER and EVENT on *.*"
+            )
+        }
+        return MariaDBHistory(output)
     }
 
     /// The newest pg_dump reads every older server. Debian's wrapper would read files that the sandbox hides.
@@ -116,30 +147,5 @@ package struct DumpPrograms: DumpRunner {
             ? versions.sorted(by: >).map { "\(folder)/\($0)/bin/pg_dump" } + ["/usr/bin/pg_dump"]
             : ["/usr/bin/mariadb-dump"]
         return candidates.first { FileAccess.permits(X_OK, $0) }
-    }
-
-    private static func call(for source: DumpSource, password: String, withData: Bool) -> (
-        arguments: [String], secret: String
-    ) {
-        let escaped = password.replacing("\\", with: "\\\\")
-        let host = source.host.isEmpty ? [] : ["--host=\(source.host)"]
-        guard source.server == .mariadb else {
-            let login = [
-                "--no-password", "--port=\(source.port)", "--username=\(source.user)", "--dbname=\(source.database)",
-            ]
-            return (
-                login + host + (withData ? [] : ["--schema-only"]), "*:*:*:*:\(escaped.replacing(":", with: "\\:"))\n"
-            )
-        }
-        let place = host.isEmpty ? [] : host + ["--port=\(source.port)", "--protocol=tcp"]
-        let options = [
-            "--single-transaction", "--quick", "--routines", "--events", "--hex-blob", "--skip-dump-date",
-            "--no-tablespaces",
-        ]
-        let secret = password.isEmpty ? "" : "[client]\npassword=\"\(escaped.replacing("\"", with: "\\\""))\"\n"
-        return (
-            ["--defaults-file=\(StreamingRun.secretPath)", "--user=\(source.user)"] + place + options
-                + (withData ? [] : ["--no-data"]) + [source.database], secret
-        )
     }
 }

@@ -53,6 +53,10 @@ extension Backup {
     ) async -> SourceFacts {
         var facts = await walk.facts
         facts.dump = task.dump
+        for stream in task.streams {
+            guard let text = stream.omission.value else { continue }
+            observer(.note(Note(.backupDoubtful, subject: PathText.text(stream.path), text)))
+        }
         facts.streams = Set(task.streams.compactMap { TreePath(Array($0.path.dropFirst())) })
         if task.copiesDatabases, context.databases != nil { facts.databases = Set(await walk.databases.map(\.path)) }
         facts.lacksRoots = !survey.unreadable.isEmpty

@@ -23,13 +23,16 @@ package struct SourceStream: Sendable {
 
     let path: SystemPath
     let attributes: EntryAttributes
+    /// What its program cannot write, once it has started.
+    let omission: Latest<String?>
     let start: @Sendable () async throws(TreeError) -> Read
 
     package init(
-        at path: SystemPath, _ attributes: EntryAttributes,
+        at path: SystemPath, _ attributes: EntryAttributes, omission: Latest<String?> = Latest(nil),
         start: @escaping @Sendable () async throws(TreeError) -> Read
     ) {
         (self.path, self.attributes, self.start) = (path, attributes, start)
+        self.omission = omission
     }
 
     /// The same stream after its program has written the first part, by when a dump has fixed the moment that it shows.
@@ -45,7 +48,7 @@ package struct SourceStream: Sendable {
                 unread.update { $0 = $0.dropFirst(count) }
                 return isAll || bytes.count == count ? bytes : bytes + (try await next(count - bytes.count))
             }
-            return SourceStream(at: path, attributes) { read }
+            return SourceStream(at: path, attributes, omission: omission) { read }
         } catch {
             return SourceStream(at: path, attributes) { () throws(TreeError) in throw error }
         }

@@ -1,3 +1,5 @@
+import QuloudOwner
+
 /// A database of a server, as `postgresql://USER@HOST:PORT/NAME` or `mariadb://…` names it. Without a host it is reached
 /// through the server's own socket.
 ///
@@ -10,9 +12,6 @@ package struct DumpSource: Sendable, Equatable {
     package let host: String
     package let port: UInt16
     package let database: String
-
-    /// Where dumps are in a snapshot.
-    package static let folder = "/srv/quloud-dumps"
 
     package init(_ text: String) throws(InputProblem) {
         let form = InputProblem("is not of the form postgresql://USER@HOST:PORT/NAME or mariadb://USER@HOST:PORT/NAME")
@@ -57,6 +56,6 @@ package struct DumpSource: Sendable, Equatable {
     package var path: String {
         let place =
             (host.isEmpty ? "local" : host.replacing(":", with: ".")) + ([5432, 3306].contains(port) ? "" : "-\(port)")
-        return "\(Self.folder)/\(server.rawValue)-\(place)/\(database).sql"
+        return "\(DumpFormat.folder)/\(server.rawValue)-\(place)/\(database).sql"
     }
 }

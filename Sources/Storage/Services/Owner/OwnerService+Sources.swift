@@ -41,8 +41,11 @@ extension OwnerService {
         for source in set.dumps {
             let path = Array(source.path.utf8)
             task.paths.append(path)
+            let omission = Latest<String?>(nil)
             task.streams.append(
-                SourceStream(at: path, attributes) { () throws(TreeError) in try await runner.start(source) })
+                SourceStream(at: path, attributes, omission: omission) { () throws(TreeError) in
+                    try await runner.start(source) { omission.set($0) }
+                })
         }
     }
 

@@ -5,7 +5,8 @@ import QuloudOwner
 package protocol DumpRunner: Sendable {
     /// Who owns the dumps in a snapshot.
     var account: (user: UInt32, group: UInt32) { get }
-    func start(_ source: DumpSource) async throws(TreeError) -> SourceStream.Read
+    /// - Parameter omits: gets a sentence about what the dump cannot have.
+    func start(_ source: DumpSource, omits: @Sendable (String) -> Void) async throws(TreeError) -> SourceStream.Read
 }
 
 /// What sets read besides plain folders; nil where the node has no such thing.
