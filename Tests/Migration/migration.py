@@ -143,6 +143,34 @@ def the_groups_of_a_repository_stay_apart():
     same("both groups", [read(f"{target}{root}/{name}/file") for name in ("photos", "mail")], ["photos", "mail"])
 
 
+def the_programs_variables_hide_and_break_nothing():
+    root = scratch()
+    write(f"{root}/files/letter", "Dear Mia")
+    source = sources.Restic(root, "restic", f"{root}/files")
+    source.add(1)
+    source.run("restic", "-r", source.path, "backup", source.top, "--host", "nas")
+    # Debian 12's restic does not know the variable yet, and this is what later ones do with it.
+    write(f"{root}/newer", '#!/bin/sh\ncase " $* " in *" snapshots "*) set -- "$@" ${RESTIC_HOST:+--host "$RESTIC_HOST"};; esac\n'
+          'exec restic "$@"\n', 0o755)
+    owner = pair(root)
+    source.environment["RESTIC_HOST"] = "nas"
+    report = migrate(owner, source, "--program", f"{root}/newer", "--dry-run")
+    same("hosts", [one["host"] for one in report["snapshots"]], ["attic", "nas"])
+
+    source = sources.Borg(root, "borg", f"{root}/files")
+    source.add(1)
+    write(f"{root}/password", sources.PASSWORD)
+    write(f"{root}/log.conf", "[loggers]\nkeys=root\n[handlers]\nkeys=\n[formatters]\nkeys=\n[logger_root]\nlevel=CRITICAL\nhandlers=\n")
+    owner.extra = {**source.environment, "BORG_LOGGING_CONF": f"{root}/log.conf"}
+    refused(owner, 12, "wrong repository password", "borg", source.path, BORG_PASSPHRASE="another one")
+    # Borg extracts in another folder, and prefers the command to the descriptor.
+    owner.extra = {"BORG_BASE_DIR": "cache", "BORG_PASSCOMMAND": "cat password", "BORG_PASSPHRASE_FD": "0"}
+    done = subprocess.run(
+        [PROGRAM, "migrate", "borg", source.path, "--set", "photos", "--method", "extract", "--config", owner.config],
+        env=owner.environment(), cwd=root, input="not this one", capture_output=True, text=True, check=False)
+    same(f"with relative paths: {done.stderr}", done.returncode, 0)
+
+
 def borg_is_left_as_it_was():
     root = scratch()
     write(f"{root}/files/letter", "Dear Mia")
@@ -331,7 +359,7 @@ IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
 STORIES = [restic_history, borg_history, the_first_release_is_recognised_and_left_alone] + IS_LONG_FORM * [
     borg_is_left_as_it_was, restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies,
     each_error_has_its_own_message, an_interrupted_password_prompt_restores_the_terminal,
-    the_first_release_arrives_whole, the_groups_of_a_repository_stay_apart,
+    the_first_release_arrives_whole, the_groups_of_a_repository_stay_apart, the_programs_variables_hide_and_break_nothing,
 ]
 
 if __name__ == "__main__":

@@ -19,26 +19,52 @@ package struct BorgRepository: ForeignRepository {
             advice: "install it with `apt install borgbackup`")
         (self.workspace, isShared) = (workspace, access.isShared)
         let location = access.location ?? borg.environment["BORG_REPO"] ?? ""
-        folder = realpath(location.hasPrefix("file://") ? String(location.dropFirst(7)) : location, nil).map {
-            resolved in
-            defer { free(resolved) }
-            return String(cString: resolved)
-        }
+        folder = Self.resolved(location.hasPrefix("file://") ? String(location.dropFirst(7)) : location)
         // Borg prints times in the local zone, and does not say which that is.
         borg.environment["TZ"] = "UTC"
         // It extracts in another folder, where a relative path would mean something else.
         borg.environment["BORG_REPO"] = folder != nil && !location.hasPrefix("/") ? folder : location
+        Self.anchor(&borg.environment, at: Self.resolved(".") ?? "/")
+        // It can send Borg's errors to a file, where they are missed, or into the output.
+        borg.environment["BORG_LOGGING_CONF"] = nil
         try await findPassphrase(access)
+    }
+
+    private static func resolved(_ path: String) -> String? {
+        guard let resolved = realpath(path, nil) else { return nil }
+        defer { free(resolved) }
+        return String(cString: resolved)
+    }
+
+    /// Keeps the meaning of relative paths in Borg's variables, wherever it runs.
+    private static func anchor(_ environment: inout [String: String], at directory: String) {
+        let paths = [
+            "BORG_BASE_DIR", "BORG_CACHE_DIR", "BORG_CONFIG_DIR", "BORG_SECURITY_DIR", "BORG_KEYS_DIR", "BORG_KEY_FILE",
+            "XDG_CACHE_HOME", "XDG_CONFIG_HOME", "TMPDIR",
+        ]
+        for name in paths {
+            guard let path = environment[name], !path.isEmpty, !path.hasPrefix("/") else { continue }
+            environment[name] = "\(directory)/\(path)"
+        }
+        // Borg splits these into words as a shell does.
+        let quoted = "'" + directory.replacing("'", with: #"'\''"#) + "'"
+        for name in ["BORG_PASSCOMMAND", "BORG_RSH"] {
+            guard let command = environment[name], !command.isEmpty else { continue }
+            environment[name] = #"/bin/sh -c 'cd "$0" && exec "$@"' "# + "\(quoted) \(command)"
+        }
     }
 
     private mutating func findPassphrase(_ access: RepositoryAccess) async throws {
         // A descriptor can be read only once, and Borg runs many times.
-        if let number = borg.environment.removeValue(forKey: "BORG_PASSPHRASE_FD").flatMap({ Int32($0) }) {
+        let descriptor = borg.environment.removeValue(forKey: "BORG_PASSPHRASE_FD").flatMap { Int32($0) }
+        // As in Borg, these two come before it.
+        guard borg.environment["BORG_PASSPHRASE"] == nil, borg.environment["BORG_PASSCOMMAND"] == nil else { return }
+        if let number = descriptor {
             let bytes = try await workspace.pool.run { try FileDescriptor(dup(number)).readToEnd(sizeMax: 4096) }
             let text = String(decoding: bytes, as: UTF8.self)
             borg.environment["BORG_PASSPHRASE"] = text.hasSuffix("\n") ? String(text.dropLast()) : text
+            return
         }
-        guard borg.environment["BORG_PASSPHRASE"] == nil, borg.environment["BORG_PASSCOMMAND"] == nil else { return }
         // The repository may have none.
         borg.environment["BORG_PASSPHRASE"] = ""
         do { try await run("list", "--last", "1") } catch RepositoryError.wrongPassword {

@@ -20,6 +20,8 @@ package struct ResticRepository: ForeignRepository {
         if let location = access.location {
             (restic.environment["RESTIC_REPOSITORY"], restic.environment["RESTIC_REPOSITORY_FILE"]) = (location, nil)
         }
+        // Since version 0.17, this hides other hosts' snapshots. The second one mixes progress lines into the output.
+        for name in ["RESTIC_HOST", "RESTIC_PROGRESS_FPS"] { restic.environment[name] = nil }
         var options = ["--no-lock"]
         if Self.passwords.allSatisfy({ restic.environment[$0, default: ""].isEmpty }) {
             // Since version 0.17, a repository may have no password.
