@@ -279,13 +279,18 @@ class Tests(Questions):
         expect(self.hub.path(f"/srv/later{papers.FOLDER}/sub/lease.txt").read_text() == "newer", "Ben has the newest")
 
     def a_readers_search_follows_the_owners_new_root_key(self):
+        question = "Who lent us the ladder?"
         self.hub.sudo("quloud vault index papers")
+        self.hub.sudo(f"quloud vault ask papers '{question}'", None)
         rotating = self.owner.begin("quloud key rotate --root")
         shown, number = rotating.shows(r"(?s)(.*)type word (\d+): ").groups()
         rotating.type(readme.words_in(shown)[int(number) - 1]).ends()
         self.owner.sudo("quloud requests")
         self.hub.sudo("quloud vault index papers")
         self.hub.sudo("quloud vault ask papers tax").says("Fridays")
+        self.hub.sudo("quloud vault history papers").says("lent us the ladder")
+        self.hub.sudo("quloud vault history papers --clear")
+        expect(not files_with(self.hub, question), "no file has the question from before the change")
 
 
 def story(internet):

@@ -75,7 +75,7 @@ package struct VaultSearch: Sendable {
     package func ask(_ question: String, continues: Bool, answers: Bool, at now: Timestamp?) async throws -> (
         PassagesReport, prompt: String
     ) {
-        try await existingIndex().closing { index in
+        try await indexes.open(existingName()).closing { index in
             let counts = try await index.counts()
             guard counts.files > 0 else { throw notIndexed }
             let earlier = continues ? try await index.history(last: 1).first : nil
@@ -102,11 +102,42 @@ package struct VaultSearch: Sendable {
         }
     }
 
+    /// The oldest first, with those from before the vault's owner replaced their recovery phrase.
     package func history() async throws -> [AskedQuestion] {
-        try await existingIndex().closing { try await $0.history(last: .max) }
+        var asked: [AskedQuestion] = []
+        for name in try await lineage() { asked += try await questions(in: name) }
+        return asked.sorted { $0.at < $1.at }
     }
 
-    package func clearHistory() async throws { try await existingIndex().closing { try await $0.clearHistory() } }
+    /// Erases what `history` shows.
+    /// - Returns: how many questions remain about other owners' vaults of the same name.
+    package func clearHistory() async throws -> Int {
+        for name in try await lineage() { try await indexes.open(name).closing { try await $0.clearHistory() } }
+        var remaining = 0
+        for name in try await indexes.names(of: vault) { remaining += try await questions(in: name).count }
+        return remaining
+    }
+
+    private func questions(in name: IndexName) async throws -> [AskedQuestion] {
+        try await indexes.open(name).closing { try await $0.history(last: .max) }
+    }
+
+    /// The indexes that the current one has superseded, and that one.
+    private func lineage() async throws -> [IndexName] {
+        let current = try await existingName()
+        guard let called = try await standing(of: current).owner else { return [current] }
+        var former: [IndexName] = []
+        for name in try await indexes.names(of: vault) where name != current {
+            if try await standing(of: name) == (called, true) { former.append(name) }
+        }
+        return former + [current]
+    }
+
+    private func standing(of name: IndexName) async throws -> (owner: String?, isSuperseded: Bool) {
+        try await indexes.open(name).closing {
+            (try await $0.setting(.owner), try await $0.setting(.isSuperseded) == "yes")
+        }
+    }
 
     private func answer(
         _ question: String, from passages: [Passage], after earlier: AskedQuestion?, by model: any LanguageModel
@@ -137,7 +168,7 @@ package struct VaultSearch: Sendable {
         return embedded > 0 ? try await embedder.unitVectors(of: [TextParts.windows(of: query)[0]])[0] : nil
     }
 
-    private func existingIndex() async throws -> any TextIndex {
+    private func existingName() async throws -> IndexName {
         var names = try await indexes.names(of: vault)
         if let card = owner.flatMap({ try? ContactCard(text: $0) }) {
             names = names.filter { $0.owner == IndexName.owner(card) }
@@ -146,9 +177,7 @@ package struct VaultSearch: Sendable {
         } else {
             var fitting: [IndexName] = []
             for name in names {
-                let (called, isSuperseded) = try await indexes.open(name).closing {
-                    (try await $0.setting(.owner), try await $0.setting(.isSuperseded) == "yes")
-                }
+                let (called, isSuperseded) = try await standing(of: name)
                 if !isSuperseded, owner == nil || owner == called { fitting.append(name) }
             }
             names = fitting
@@ -159,7 +188,7 @@ package struct VaultSearch: Sendable {
                 .usage, "vaults named \(vault) of several owners are indexed here",
                 hint: "choose one with `--of FILE`, where FILE contains that owner's card from `quloud contact`")
         }
-        return try await indexes.open(name)
+        return name
     }
 
     private var notIndexed: Failure {

@@ -88,8 +88,12 @@ struct VaultHistoryCommand: Command {
     func run(_ session: Session) async throws {
         let search = try session.search(name, of: owner)
         guard !clears else {
-            try await search.clearHistory()
-            return session.output.note("deleted the questions about vault \(name)")
+            let remaining = try await search.clearHistory()
+            session.output.note("deleted the questions about vault \(name)")
+            guard remaining > 0 else { return }
+            return session.output.warning(
+                "kept \(Wording.count(remaining, "question")) about other vaults named \(name); "
+                    + "choose those with --of")
         }
         let asked = try await search.history()
         if asked.isEmpty { session.output.note("no questions about vault \(name) yet") }
