@@ -28,10 +28,11 @@ package struct ExtraEntries: Sendable {
     private let isSelected: @Sendable (TreePath, _ isFolder: Bool) -> Bool
 
     /// Why the snapshot cannot tell what is extra; nil if it can.
-    package static func doubt(about snapshot: Snapshot) -> String? {
+    /// - Parameter known: unreadable entries that the caller takes care of.
+    package static func doubt(about snapshot: Snapshot, besidesUnread known: Int = 0) -> String? {
         if snapshot.notes.isPartial { return "is partial" }
         if snapshot.notes.isRewritten { return "was rewritten without some files" }
-        if snapshot.problems > 0 { return "lacks files that its backup could not read" }
+        if snapshot.problems > known { return "lacks files that its backup could not read" }
         if !snapshot.notes.shrinkMarks.isEmpty { return "was made when much of a folder was missing" }
         if snapshot.notes.pathListMark != nil { return "was made from a list of paths" }
         return snapshot.notes.importMark == nil ? nil : "was imported from another program"

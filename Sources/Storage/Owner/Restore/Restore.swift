@@ -21,8 +21,8 @@ package struct Restore: Sendable {
         self.observer = observer
     }
 
-    /// Whether an entry is left out because another restore brings a newer version. Not asked of folders.
-    package typealias Superseded = @Sendable (TreePath) async -> Bool
+    /// Whether an entry is left out because a newer snapshot has replaced or deleted it.
+    package typealias Superseded = @Sendable (TreePath, _ isFolder: Bool) async -> Bool
 
     /// - Parameter select: paths of the snapshot; all of it when empty.
     package func run(

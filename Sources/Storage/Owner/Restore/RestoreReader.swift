@@ -98,7 +98,8 @@ actor RestoreReader {
             self.lostDirectory = nil
         }
         try await leaveDirectories(notContaining: path)
-        if case .directory = record {} else if await superseded?(path) == true { return }
+        let isFolder = if case .directory = record { true } else { false }
+        if await superseded?(path, isFolder) == true { return }
         switch record {
         case .directory(let path, let attributes): try await directory(path, attributes)
         case .symlink(let path, let attributes, let target):
@@ -106,7 +107,8 @@ actor RestoreReader {
         case .special(let path, let attributes, let special):
             try await writer.take(.special(path, attributes, special))
         case .hardLink(let path, let original):
-            if isSelected(original, isFolder: false), !occupied.contains(original), await superseded?(original) != true
+            if isSelected(original, isFolder: false), !occupied.contains(original),
+                await superseded?(original, false) != true
             {
                 try await writer.take(.hardLink(path, original: original))
             } else {

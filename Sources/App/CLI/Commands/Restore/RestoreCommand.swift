@@ -48,7 +48,8 @@ struct RestoreCommand: Command {
               --to DIR, -t        folder to restore into; created if it does not exist (alias: --target)
               --all               restore the newest snapshot of every backup set, and of every folder
                                   that was backed up outside a set; where they overlap, each file comes
-                                  from the newest snapshot that has it. Not with patterns, --delete or --dry-run
+                                  from the newest snapshot that has it, unless a newer one shows that it
+                                  was deleted or moved. Not with patterns, --delete or --dry-run
               --overwrite         replace existing files that differ (default: report and skip them), and
                                   restore the mode, owner and times of existing files and folders
               --delete            also remove what the snapshot does not have, except excluded paths and

@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudOwner
 
 /// Which snapshots together hold the newest state of everything that was backed up.
 enum RestorePlan {
@@ -16,7 +15,7 @@ enum RestorePlan {
     static func everything(in snapshots: [Snapshot]) -> [Step] {
         var covered: Set<SystemPath> = []
         let newest = snapshots.bestOfEachSeries.ofFiles.newestOfEach
-        let own = newest.filter { $0.notes.importMark == nil }.flatMap(\.roots)
+        let own = newest.complete.filter { $0.notes.importMark == nil }.flatMap(\.roots)
         return newest.reversed().compactMap { snapshot in
             // An archive of folders that Quloud backs up today would bring back files that were deleted years ago.
             let isArchive =
@@ -24,8 +23,10 @@ enum RestorePlan {
                 && snapshot.roots.allSatisfy { root in own.contains { $0.contains(root) } }
             guard !isArchive else { return nil }
             let fresh = snapshot.roots.filter { !covered.contains(snapshot.base.appending($0)) }
-            // The roots of a list of paths are only the folders above them.
-            if snapshot.notes.pathListMark == nil { covered.formUnion(fresh.map(snapshot.base.appending)) }
+            // Neither a list of paths nor a partial snapshot has all that is in its roots.
+            if snapshot.notes.pathListMark == nil, !snapshot.notes.isPartial {
+                covered.formUnion(fresh.map(snapshot.base.appending))
+            }
             if !snapshot.notes.set.isEmpty || fresh.count == snapshot.roots.count {
                 return Step(snapshot: snapshot, paths: [])
             }
@@ -33,19 +34,10 @@ enum RestorePlan {
         }
     }
 
-    /// What newer steps restore. A file that they lack still comes from the older one: they may have excluded it.
-    static func superseded(in step: Step, by newer: [Step], _ browser: SnapshotBrowser) -> Restore.Superseded? {
-        let overlapping = newer.filter { other in
-            other.snapshot.base == step.snapshot.base
-                && other.roots.contains { root in step.roots.contains { $0.contains(root) || root.contains($0) } }
-        }
-        guard !overlapping.isEmpty else { return nil }
-        return { path in
-            for other in overlapping where other.roots.contains(where: { $0.contains(path) }) {
-                if (try? await browser.entry(at: path, in: other.snapshot)) != nil { return true }
-            }
-            return false
-        }
+    /// The newest snapshots of their series that are no step, because newer backups have all their folders.
+    static func replaced(in snapshots: [Snapshot], by steps: [Step]) -> [Snapshot] {
+        let taken = Set(steps.map(\.snapshot.id))
+        return snapshots.bestOfEachSeries.ofFiles.newestOfEach.filter { !taken.contains($0.id) }
     }
 
     /// The sets and folders that a restore of one snapshot does not bring back.

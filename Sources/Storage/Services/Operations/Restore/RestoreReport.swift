@@ -58,11 +58,13 @@ package struct RestoreReport: Codable, Sendable, Equatable {
         package var files: Int
         package var bytes: Int64
         package var problems: Int
+        /// Files and folders that were left out, because a newer snapshot shows that they were deleted or moved.
+        package var outdated: Int?
     }
 }
 
 extension RestoreReport {
-    mutating func add(_ one: RestoreReport, called name: String) {
+    mutating func add(_ one: RestoreReport, called name: String, outdated: Int = 0) {
         (files, unchanged, bytes) = (files + one.files, unchanged + one.unchanged, bytes + one.bytes)
         (problems, incomplete, missed) = (problems + one.problems, incomplete + one.incomplete, missed + one.missed)
         seconds += one.seconds
@@ -75,7 +77,7 @@ extension RestoreReport {
         }
         let part = Part(
             name: name, snapshot: one.snapshot, takenAt: one.takenAt, files: one.files, bytes: one.bytes,
-            problems: one.problems)
+            problems: one.problems, outdated: outdated > 0 ? outdated : nil)
         parts = (parts ?? []) + [part]
     }
 }

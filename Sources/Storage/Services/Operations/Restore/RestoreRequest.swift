@@ -100,10 +100,20 @@ package struct RestoreRequest: Operation {
             let text = "objects, uploaded databases and tables are not restored as files"
             emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
         }
+        let replaced = RestorePlan.replaced(in: snapshots, by: steps)
+        if !replaced.isEmpty {
+            let named = replaced.suffix(10).map(\.id.short).joined(separator: ", ")
+            let text =
+                "skipped \(Wording.count(replaced.count, "older snapshot")) of folders that newer backups have: "
+                + (replaced.count > 10 ? "…, " : "") + named
+            emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+        }
         // Where snapshots overlap, the newest sets a folder's attributes: last if it replaces, and first if it does not.
         for index in overwrite ? steps.indices.reversed() : Array(steps.indices) {
             let step = steps[index]
-            let superseded = RestorePlan.superseded(in: step, by: Array(steps[..<index]), owner.browser)
+            let overlap = Overlap(of: step, with: Array(steps[..<index]), owner)
+            var superseded: Restore.Superseded?
+            if let overlap { superseded = { await overlap.supersedes($0, isFolder: $1) } }
             let name = Wording.enumeration(RestorePlan.names(of: step, among: steps))
             // The image of a disk would fill the system's own.
             guard !step.snapshot.isOfDevice || !SystemPath.normalised(target.bytes).isEmpty else {
@@ -115,7 +125,9 @@ package struct RestoreRequest: Operation {
             }
             do {
                 let choice = SnapshotChoice(snapshot: step.snapshot, paths: step.paths)
-                total.add(try await restore(choice, without: superseded, in: node, emit: emit), called: name)
+                let report = try await restore(choice, without: superseded, in: node, emit: emit)
+                for note in await overlap?.notes ?? [] { emit(.note(note)) }
+                total.add(report, called: name, outdated: await overlap?.deletedCount ?? 0)
             } catch let error as ChunkUnavailable {
                 emit(.note(NoteReport(isWarning: true, subject: name, text: Failure(explaining: error).message)))
                 let nothing = RestoreReport(
