@@ -40,6 +40,22 @@ import Testing
         }
     }
 
+    @Test func aFirstBackupThatIsStoppedLeavesAPartialSnapshot() async throws {
+        try await Pair.with { pair in
+            let host = pair.host
+            _ = try await pair.reload(["owner.memory_max": "'8 MiB'", "backup.up": "'500 kB/s'"])
+            let backup = try await pair.beginSlowBackup()
+            try await eventually("some files have arrived") {
+                try await pair.member.status().holder?.storedBytes ?? 0 > 3_000_000
+            }
+            await host.stop()
+            _ = await backup.outcome()
+            try await host.start()
+            let outcome = try await host.run("restore", "slow", "--to", pair.folder.path + "/partial")
+            #expect(outcome.exit == .code(3) && "\(outcome)".contains("partial snapshot"), "\(outcome)")
+        }
+    }
+
     @Test func aKilledFirstBackupLeavesAPartialSnapshotAndContinues() async throws {
         try await Pair.with { pair in
             let host = pair.host

@@ -82,8 +82,9 @@ import Testing
             #expect(try await fleet.owner.run(["sets", "edit", "home"] + patterns).exit == .code(0))
             #expect(try String(contentsOfFile: fleet.owner.configuration, encoding: .utf8).contains("*.tmp.199"))
             #expect(try await fleet.owner.run("backup", "home").exit == .code(0))
-            #expect(
-                try await fleet.owner.run("config", "set", "pieces", "4 of 8").text.contains("from 1 to 5 replicas"))
+            let change = try await fleet.owner.run("config", "set", "pieces", "4 of 8")
+            #expect(change.exit == .code(0) && change.text.contains("from 1 to 5 replicas"), "\(change)")
+            #expect(change.text.contains("run `quloud convert`"), "\(change)")
         }
     }
 

@@ -48,7 +48,7 @@ extension Session {
     /// At a terminal, the user decides. A script is only told.
     private func announce(_ change: RedundancyChange) async throws {
         // A node that cannot be opened may need this very change.
-        let stored = (try? await perform(StatusRequest()))?.owner?.sealedBytes ?? 0
+        let stored = (try? await perform(StatusRequest())).map { $0.owner?.sealedBytes ?? 0 }
         guard let text = change.text(storedBytes: stored) else { return }
         output.warning(text)
         guard Terminal.isInput, StandardStream.output.isTerminal, !options.json else { return }

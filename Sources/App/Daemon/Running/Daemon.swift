@@ -82,6 +82,7 @@ package struct Daemon: Sendable {
             return await group.next() ?? nil
         }
         logger.tell(.nodeStopping, "node stopping")
+        if failure == nil { await node.owner.value?.service.checkpointBackups() }
         await control.drain()
         await node.operations.close()
         if failure == nil, let owner = node.owner.value?.service {

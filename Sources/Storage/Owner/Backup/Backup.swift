@@ -70,28 +70,41 @@ package struct Backup: Sendable {
     let tree: any SourceTree
     let observer: Observer
     private let turn: Turn
+    private let stop: BackupStop
 
-    package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
+    package init(
+        _ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, stop: BackupStop = BackupStop(),
+        observer: @escaping Observer
+    ) {
+        self.stop = stop
         self.turn = turn
         self.context = context
         self.tree = tree
         self.observer = observer
     }
 
+    /// - Throws: also `BackupStopped`.
     package func run(_ task: BackupTask) async throws -> BackupResult {
+        let stop = Checkpoints.areMade(for: task, in: context) ? stop : BackupStop()
+        let release = stop.hold()
+        defer { release() }
+        guard !stop.isAsked else { throw BackupStopped() }
         let forecast = try await SpaceForecast(context, for: task)
         let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in
             forecast.report($0, to: observer)
         }
         do {
-            return try await run(task, progress)
+            return try await run(task, progress, until: stop, saved: release)
         } catch {
-            if !Task.isCancelled { forecast.warn(about: progress.value, observer) }
+            if !Task.isCancelled, !(error is BackupStopped) { forecast.warn(about: progress.value, observer) }
             throw error
         }
     }
 
-    private func run(_ task: BackupTask, _ progress: ProgressMeter<BackupProgress>) async throws -> BackupResult {
+    /// - Parameter saved: called once holders have the head that leads to the snapshot.
+    private func run(
+        _ task: BackupTask, _ progress: ProgressMeter<BackupProgress>, until stop: BackupStop, saved: () -> Void
+    ) async throws -> BackupResult {
         let survey = try await BackupSurvey(tree: tree).run(task)
         progress.update { $0.problems += survey.unreadable.count }
         for missing in survey.unreadable { observer(.note(missing.note)) }
@@ -106,7 +119,7 @@ package struct Backup: Sendable {
             places: task.places, streams: Set(task.streams.map(\.path)), omittedMounts: task.omittedMounts)
         let (writer, history) = (HistoryWriter(context), HistoryGuard(context))
         let checkpoints = try await Checkpoints(
-            context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn)
+            context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn, stop: stop)
         let walk = TreeWalk(
             context, tree: tree, stage: stage, manifest: manifest, checkpoints: checkpoints,
             epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
@@ -120,7 +133,7 @@ package struct Backup: Sendable {
         let createdAt = if let made = task.importedFrom { made } else { try await context.retentionTime() }
         let id = SnapshotID(context.entropy.bytes32())
         let checked = Latest<SourceCheck.Result?>(nil)
-        let made = try await beside(history, run) {
+        let made = try await beside(history, run, checkpoints, walk) {
             let first = try await DatabaseSearch(context: context, task: task, look: look).run()
             try await count.during(task.countsAhead) {
                 try await walk.run(roots: survey.roots, named: survey.named, first: first)
@@ -148,13 +161,14 @@ package struct Backup: Sendable {
         if let result = checked.value { report(result, progress) }
         progress.finish()
         return try await publish(
-            made, of: task, checked.value, history, checkpoints.log, progress.value, await walk.idleExcludes)
+            made, of: task, checked.value, history, checkpoints.log, progress.value, await walk.idleExcludes,
+            saved: saved)
     }
 
     /// Records the snapshot, and has holders keep the head that leads to it.
     private func publish(
         _ made: Made, of task: BackupTask, _ checked: SourceCheck.Result?, _ history: HistoryGuard, _ log: ResumeLog,
-        _ progress: BackupProgress, _ idleExcludes: [[UInt8]]
+        _ progress: BackupProgress, _ idleExcludes: [[UInt8]], saved: () -> Void
     ) async throws -> BackupResult {
         for note in made.placement.notes { observer(.note(note)) }
         guard made.placement.failed == 0 else { throw BackupError.unplaced(chunks: made.placement.failed) }
@@ -167,6 +181,7 @@ package struct Backup: Sendable {
         if let record = checked?.record { try await context.keep(record, of: snapshot.series) }
         if task.isRereadable, task.importedFrom == nil { try await clearSuspects(of: snapshot) }
         let copies = try await HeadKeeper(context).spread(written.head)
+        saved()
         // What a holder did not renew it may not have: it is asked for a proof, and what is lost placed anew.
         if made.renewal.refused > 0 { _ = try await Audit(context, tree: tree, observer: observer).run(.due) }
         let unconfirmed = try await RollCall(context).confirmHolders(besides: copies.kept.union(copies.refused))
@@ -204,6 +219,25 @@ package struct Backup: Sendable {
         case placed(HistoryWriter.Draft, PlacementSummary)
         case checked
         case renewed(RenewLeases.Renewal)
+    }
+
+    /// Places what is produced, unless the node stops first.
+    private func beside(
+        _ history: HistoryGuard, _ run: PlacingRun, _ checkpoints: Checkpoints, _ walk: TreeWalk,
+        produce: @escaping @Sendable () async throws -> HistoryWriter.Draft
+    ) async throws -> Made {
+        do {
+            return try await withThrowingTaskGroup(of: Made.self) { group in
+                group.addTask { try await beside(history, run, produce: produce) }
+                group.addTask { try await checkpoints.watchForStop() }
+                defer { group.cancelAll() }
+                guard let made = try await group.next() else { throw CancellationError() }
+                return made
+            }
+        } catch is BackupStopped {
+            try await checkpoints.salvage(walk)
+            throw BackupStopped()
+        }
     }
 
     /// Places what is produced, while the catalog is compared with what holders keep, and leases are renewed. The first to fail stops

@@ -17,7 +17,8 @@ package struct Turn: Sendable {
     package static let unshared = Turn(isWanted: { false }, pass: {})
 }
 
-/// Says when long work has to end a slice: soon if new work waits, and otherwise at each checkpoint.
+/// Says when long work has to end a slice: soon if new work waits, at once if the node stops, and otherwise at
+/// each checkpoint.
 final class Slices: Sendable {
     private struct State {
         var beganAt: Duration
@@ -28,13 +29,15 @@ final class Slices: Sendable {
     private let time: any TimeSource
     private let turn: Turn
     private let interval: Duration
+    private let isStopping: @Sendable () -> Bool
     private let state: Mutex<State>
 
     /// Work that is shorter than this is never interrupted.
     private static let shortest: Duration = .seconds(20)
 
-    init(_ context: OwnerContext, turn: Turn) {
+    init(_ context: OwnerContext, turn: Turn, isStopping: @escaping @Sendable () -> Bool = { false }) {
         time = context.time
+        self.isStopping = isStopping
         self.turn = turn
         interval = context.settings.checkpointInterval
         state = Mutex(State(beganAt: context.time.uptime))
@@ -43,7 +46,7 @@ final class Slices: Sendable {
     var isDue: Bool {
         let state = state.withLock { $0 }
         let age = time.uptime - state.beganAt
-        return state.worked + age >= interval || age >= Self.shortest && turn.isWanted()
+        return state.worked + age >= interval || age >= Self.shortest && turn.isWanted() || isStopping()
     }
 
     /// Ends a slice, and returns whether it ends at a checkpoint.

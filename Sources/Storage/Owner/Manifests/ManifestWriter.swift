@@ -81,6 +81,10 @@ package actor ManifestWriter {
     private let isFlat: Bool
     private static let listsMax = 32
     private var pending: [Item] = []
+    /// The first items, from which a backup that is stopped before its first checkpoint makes a partial snapshot.
+    private var opening: [Item] = []
+    /// How many more items and segments `opening` takes.
+    private var openingRoom = 0
     private var stream = Stream()
     /// The `PathList` of each part that it was not kept of yet.
     private var lists: [(part: ChunkSlot, paths: [UInt8])] = []
@@ -105,10 +109,29 @@ package actor ManifestWriter {
     }
 
     package func add(_ items: [Item]) async throws {
+        keepOpening(of: items)
         pending += items
         var ready = 0
         while ready < pending.count, Self.isReady(pending[ready]) { ready += 1 }
         try await write(ready)
+    }
+
+    /// Starts `opening` anew, with room for so many items and segments.
+    func keepOpening(upTo room: Int) { (opening, openingRoom) = ([], room) }
+
+    /// - Parameter items: those that were to be added next.
+    func opening(followedBy items: [Item]) -> [Item] {
+        keepOpening(of: items)
+        return opening
+    }
+
+    private func keepOpening(of items: [Item]) {
+        for item in items where openingRoom > 0 {
+            opening.append(item)
+            openingRoom -= 1
+            if case .file(_, _, _, let segments, _) = item.content { openingRoom -= segments.count }
+            if case .cached(_, _, _, let segments) = item.content { openingRoom -= segments.count }
+        }
     }
 
     /// Entries that wait for their stream.chunks.

@@ -335,7 +335,7 @@ package actor OwnerSchedule {
     /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
     private func heal() async throws {
         guard plan.heals, !context.settings.isAlone else { return }
-        try await owner.raiseRedundancy()
+        try await owner.raiseRedundancy(isRoutine: true)
         let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
         let isLogLearnt = try await context.catalog.custody().isLearnt
         let isWhole = try await context.catalog.unlearnt().isEmpty && isLogLearnt
@@ -347,7 +347,8 @@ package actor OwnerSchedule {
         guard !holders.isEmpty || moves, holders != holdersAtLastHeal || now >= nextHeal else { return }
         holdersAtLastHeal = holders
         nextHeal = now + .seconds(600)
-        guard let result = try await perform("heal", { try await $0.heal(observer: self.observer) }) else { return }
+        guard let result = try await perform("heal", { try await $0.heal(isRoutine: true, observer: self.observer) })
+        else { return }
         if result.stillBelow == 0, result.unrecoverable.isEmpty, !moves { holdersAtLastHeal = [] }
     }
 

@@ -20,10 +20,11 @@ package struct OwnerService: Sendable {
     /// What it does by itself while the node runs.
     package private(set) var plan: OwnerSchedule.Plan
     private let turnstile = Turnstile()
+    private let stop = BackupStop()
     package let history = HistoryWatch()
     let witnesses = WitnessWatch()
     let friends: FriendBook
-    private(set) var redundancy = RedundancyWatch()
+    private(set) var redundancy: RedundancyWatch
     let startedAt: Duration
 
     /// What is the same for every backup of this machine.
@@ -52,6 +53,7 @@ package struct OwnerService: Sendable {
         self.sets = sets
         self.plan = plan
         startedAt = context.time.uptime
+        redundancy = RedundancyWatch(context.settings, sets.all)
         context.attendance.expectReconnects(until: context.time.uptime + plan.reconnectTime)
         self.extensions = extensions
         browser = SnapshotBrowser(context)
@@ -70,7 +72,7 @@ package struct OwnerService: Sendable {
         service.tree = tree
         service.folders = folders
         service.plan = plan
-        service.redundancy = RedundancyWatch()
+        service.redundancy = redundancy.renewed(for: service)
         return service
     }
 
@@ -88,12 +90,26 @@ package struct OwnerService: Sendable {
 
         var task = task
         task.isRereadable = source == nil
-        return try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
-            [task] observer, turn in
-            try await history.watching {
-                try await Backup(context, tree: tree, turn: turn, observer: observer).run(task)
+        do {
+            return try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
+                [task] observer, turn in
+                try await history.watching {
+                    try await Backup(context, tree: tree, turn: turn, stop: stop, observer: observer).run(task)
+                }
             }
+        } catch is BackupStopped {
+            // It ends with all other work, so that it does not count as a failure.
+            await untilCancelled()
+            throw CancellationError()
         }
+    }
+
+    /// Before the node stops: has running backups make a checkpoint. They then wait to be cancelled.
+    package func checkpointBackups() async {
+        guard await !stop.ask(context.time) else { return }
+        logger.tellFailure(
+            of: "checkpoint", Failure(.partly, "the holders did not take it in time"),
+            saying: "a backup was stopped without a new partial snapshot; the next one resumes it")
     }
 
     /// While the broker is away, it checks the holders that have a link and does not wait for the others.
@@ -115,11 +131,11 @@ package struct OwnerService: Sendable {
         return result
     }
 
-    package func heal(observer: @escaping Observer) async throws -> HealResult {
+    package func heal(isRoutine: Bool = false, observer: @escaping Observer) async throws -> HealResult {
         let (result, took) = try await timed {
             try await takingTurns(.healing, observer) { observer, turn in
                 try await history.watching {
-                    try await raiseRedundancy()
+                    try await raiseRedundancy(isRoutine: isRoutine)
                     let result = try await Heal(context, tree: tree, turn: turn, observer: observer).run()
                     // Where there is nothing to do nothing was compared, and what is known of the history stands.
                     if result.chunks == 0 { try await HistoryGuard(context).check() }
