@@ -62,7 +62,11 @@ package struct OwnerSettings: Sendable {
     package var machine: Bytes32?
     /// This machine's failure-domain label; empty for none. Holders with the same label are at this site.
     /// It is cut as theirs are on the way.
-    package var site = "" { didSet { site = site.asLabel } }
+    package var site: String {
+        get { label }
+        set { label = newValue.asLabel }
+    }
+    private var label = ""
     /// The most copies that any backup set asks for.
     package var strongestCopies = 0
     package init() {}
