@@ -128,6 +128,31 @@ import Testing
         }
     }
 
+    @Test(arguments: [true, false]) func aPlantedLinkIsNotTakenForAPartialFile(isHard: Bool) async throws {
+        try await TestFolder.with { folder in
+            try folder.file("victim", "untouched", mode: 0o1600)
+            let (victim, part) = (
+                String(decoding: folder["victim"], as: UTF8.self),
+                String(decoding: folder[".quloud-part-large"], as: UTF8.self)
+            )
+            try #require((isHard ? link(victim, part) : symlink(victim, part)) == 0)
+            let tree = try FileRestoreTree(root: folder.path, overwrite: false)
+            #expect(try await tree.part(of: .of("large")) == nil)
+            let file = try await tree.makeFile(.of("large"), size: Self.size, continuing: nil)
+            try await file.write([1], from: 0, count: 1, at: 0)
+            #expect(try folder.content("victim") == "untouched")
+        }
+    }
+
+    @Test(.enabled(if: geteuid() == 0, "needs root")) func anotherUsersPartialFileIsNotContinued() async throws {
+        try await TestFolder.with { folder in
+            try folder.file(".quloud-part-large", "planted", mode: 0o1600)
+            let tree = try FileRestoreTree(root: folder.path, overwrite: false)
+            try #require(chown(String(decoding: folder[".quloud-part-large"], as: UTF8.self), 1000, 1000) == 0)
+            #expect(try await tree.part(of: .of("large")) == nil)
+        }
+    }
+
     @Test func whatAnInterruptedRestoreLeftIsRemovedByTheNext() async throws {
         try await TestFolder.with { folder in
             try folder.file(".quloud-part-other", "left", mode: 0o1600)

@@ -125,6 +125,24 @@ private final class Estate: Sendable {
         #expect(try await estate.access().isObtainable)
     }
 
+    /// Together they had the key, as the heir has it here.
+    @Test func replacedTrusteesFindNoLaterBackup() async throws {
+        let estate = try await Estate()
+        let wish = AskTrustees.Wish(.take, vault: "papers", nodes: estate.nodes)
+        let known = try #require(try await AskTrustees(estate.heir, as: "Mia").run(wish).first { $0.isComplete })
+        _ = try await TrustService(estate.service).entrust("papers", to: [estate.nodes[2]], needed: 1, as: "Ada")
+        var task = BackupTask([InMemoryTree.path("/home")])
+        task.vault = "papers"
+        _ = try await estate.service.backup(task) { _ in }
+        _ = try await TrustService(estate.service).tend("papers")
+        func snapshots(_ offer: VaultOffer) async throws -> Int {
+            try await ReadVault(estate.heir, offer, over: InMemoryOwnerCatalog()).find().snapshots.count
+        }
+        let current = try #require(try await AskTrustees(estate.heir, as: "Mia").run(wish).first { $0.isComplete })
+        #expect(try await snapshots(current) == 2)
+        #expect(try await snapshots(known) == 1)
+    }
+
     @Test func manySnapshotsDoNotPushAFolderOutOfTheList() async throws {
         let context = try await Estate().service.context
         let (ring, folder) = (try await context.vaults.all(), try #require(try await context.catalog.snapshots().first))

@@ -123,6 +123,19 @@ extension SystemTests {
             }
         }
 
+        @Test func theOperatorLiftsTheLockForOneDayOnly() async throws {
+            try await withOwner { _, holder, owner in
+                _ = try await backUp(owner, number: 1)
+                let member = try #require(try await MemberHoldings.all(in: holder.context).first)
+                _ = try await OverrideTerms(holder.context, member: member.tag).unlock()
+                let chunks = try await owner.handles(of: holder.holdings().map(\.chunk))
+                _ = try await NodeRequests(owner.context).release([chunks[0]], at: holder.id)
+                owner.live(day + .seconds(60))
+                try await releaseEverything(at: holder, as: owner)
+                #expect(try await holder.holdings().map(\.state) == chunks.dropFirst().map { _ in .stored })
+            }
+        }
+
         @Test func aFloodOfHeadsHidesOnlyTheLastDay() async throws {
             try await withOwner { world, holder, owner in
                 var snapshots: [Snapshot] = []

@@ -188,6 +188,18 @@ extension SystemTests {
         }
 
         /// Deeds come in the order of the log, whoever repeats an older one.
+        @Test func aDeedNeedsItsOwnEntryInTheLog() async throws {
+            try await World.with(holders: 1) { world, holders in
+                let story = try await tell(in: world, holders, needed: 1)
+                let entitling = try #require(story.puts().last?.content)
+                try await story.tend([.entitlementEnded(story.entitlement.id)])
+                let newest = try #require(story.puts().last?.content)
+                let unlogged = DeedPut.Content(deed: entitling.deed, proof: newest.proof, part: entitling.part)
+                #expect(try await story.offer(unlogged, to: holders[0]) == nil)
+                #expect(try await story.ask().isEmpty)
+            }
+        }
+
         @Test func trusteesTakeNoOlderDeedAndNoWrongPart() async throws {
             try await World.with(holders: 1) { world, holders in
                 let story = try await tell(in: world, holders, needed: 1)
