@@ -52,13 +52,16 @@ import Testing
         }
     }
 
-    enum Cause: CaseIterable { case pattern, formerPattern, unreadable, mount, lostSettings }
+    enum Cause: CaseIterable { case pattern, formerPattern, unreadable, mount, unmounted, lostSettings }
 
     @Test(arguments: Cause.allCases) func whatTheNewerBackupDidNotLookAtIsRestored(cause: Cause) async throws {
         try await withDocs { home in
             switch cause {
             case .pattern, .formerPattern, .lostSettings: home.sets[0].excludes = ["docs"]
             case .unreadable: home.tree.deny("/data/docs")
+            case .unmounted:
+                home.tree.remove("/data/docs")
+                touch("/data/docs", in: home)
             case .mount:
                 home.sets[0].oneFileSystem = true
                 home.tree.mount("/data/docs", device: 7)

@@ -20,6 +20,8 @@ struct AbsenceRule: Sendable {
         /// False if the folder has the same modification time in both snapshots.
         var hasFolderChanged = true
         var isFolderEmpty = false
+        /// Its modification time is from before the older snapshot, as that of a mount point without its disk is.
+        var isFolderOld = false
         var hasCacheTag = false
         /// It is, or contains, a path of a set that is still configured.
         var isStillBackedUp = false
@@ -43,7 +45,9 @@ struct AbsenceRule: Sendable {
         if let doubt = ExtraEntries.doubt(about: newer, besidesUnread: unread.count) { return .unknown("it \(doubt)") }
         if unread.contains(where: { $0.contains(gap.path) }) { return .unknown("its backup could not read it") }
         guard let exclusions else { return .unknown("it does not record what its backup excluded") }
-        if gap.isFolderEmpty, exclusions.mayStopAtMounts { return .unknown("it may have skipped a mount there") }
+        if gap.isFolderEmpty, exclusions.mayStopAtMounts || gap.isFolderOld {
+            return .unknown("its folder is empty there, and may be a mount point")
+        }
         return gap.isStillBackedUp ? .unknown("a backup set still names it") : .deleted
     }
 

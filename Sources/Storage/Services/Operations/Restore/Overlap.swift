@@ -130,6 +130,7 @@ actor Overlap {
             || before?.modifiedNanoseconds != folder.attributes.modifiedNanoseconds
         let content = try await browser.entries(of: folder.path, in: snapshot, limit: 2)
         gap.isFolderEmpty = content.isEmpty
+        gap.isFolderOld = folder.attributes.modifiedSeconds < older.createdAt.seconds
         gap.hasCacheTag = content.map { Array($0.path.name) } == [Array("CACHEDIR.TAG".utf8)]
         gap.isStillBackedUp =
             owner.sets.all.contains { $0.name == older.notes.set } && older.roots.contains(where: path.contains)
@@ -155,6 +156,6 @@ actor Overlap {
         else { return nil }
         return AbsenceRule.Exclusions(
             rules: ExcludeRules(task.excludes), filesAbove: task.leavesOut.filesAbove,
-            mayStopAtMounts: settings.oneFileSystem)
+            mayStopAtMounts: settings.oneFileSystem || set.takesBtrfsSnapshot || !set.locations.isEmpty)
     }
 }
