@@ -30,6 +30,7 @@ extension Session {
             try await announce(raise)
         }
         let configuration = try edit.save(paths)
+        for warning in before.map({ Reupload.warnings(from: $0, to: configuration) }) ?? [] { output.warning(warning) }
         for warning in configuration.warnings where !known.contains(warning.message) { output.warning(warning.message) }
         do {
             // A daemon that has to refuse a new data directory is found in the old one.

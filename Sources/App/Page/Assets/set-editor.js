@@ -115,7 +115,7 @@ function redundancyFields(old, vaults) {
       `Each is on a different machine. The network has ${count(overview.friends.length, "other member")}.`),
     more("Erasure coding and vault", h("div.columns", {},
       input("Erasure coding", "pieces", { value: old.pieces?.[0], placeholder: "As in Settings" }, "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. “none” stores full replicas."),
-      select("Vault", "vault", [...names].map((name) => [name]), old.vault[0], "Whose keys encrypt this set."))),
+      select("Vault", "vault", [...names].map((name) => [name]), old.vault[0], "Whose keys encrypt this set. After a change, the whole set is uploaded again."))),
   ];
 }
 
