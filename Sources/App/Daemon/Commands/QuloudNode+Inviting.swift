@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudDiscovery
 import QuloudMembership
 import QuloudRuntime
+import QuloudSystem
 
 /// What a user has been given to join a network with.
 package enum JoinTicket: Sendable, Equatable {
@@ -94,16 +95,21 @@ extension QuloudNode {
                     + "`quloud friends remove NAME`; if they have followed a takeover, add --force")
         }
         let fabric = joining.overrides(in: directory)
+        var setup = setup
+        setup.overriding.removeAll { given in fabric.contains { $0.key == given.key } }
+        setup.overriding += fabric
         guard directory.hasNode, !directory.isSettingUp else {
-            var setup = setup
-            setup.overriding.removeAll { given in fabric.contains { $0.key == given.key } }
-            setup.overriding += fabric
             let made = try await setup.initialise(force: false, joining: joining)
             guard let hostName = made.hostName else { throw JoinError.garbled }
             return Joined(hostName: hostName, words: made.words)
         }
         let hostName = try await joining.run(in: directory)
-        try ConfigurationEdit.set(fabric, in: setup.file)
+        if ProcessUser.owner(of: setup.file) != nil {
+            try ConfigurationEdit.set(fabric, in: setup.file)
+        } else {
+            // A new machine with a saved node.key.
+            _ = try await setup.initialise(force: true)
+        }
         if isForced { try directory.state.forgetHosting() }
         return Joined(hostName: hostName, words: nil)
     }
