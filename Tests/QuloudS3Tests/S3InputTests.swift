@@ -9,10 +9,17 @@ import Testing
         "export AWS_ACCESS_KEY_ID='ID'\n# export AWS_ACCESS_KEY_ID=old\nexport AWS_SECRET_ACCESS_KEY=\"se/c+ret=\"\n",
         "[remote]\ntype = s3\naccess_key_id = ID\nsecret_access_key = se/c+ret=\nsession_token =\n",
         "[work]\naccess_key = a\nsecret_key = b\n[default]\naccess_key: ID\nsecret_key: se/c+ret=\n",
+        "\u{feff}Access key ID,Secret access key\r\nID,se/c+ret=\r\n",
+        "User name,Password,Access key ID,Secret access key,Console login link\nada,\"a,\"\"b\",ID,se/c+ret=,https://a\n",
+        "Keys\n\n\"Secret Access Key\";\"Access Key Id\"\n\"se/c+ret=\";ID\n;\n",
+        "AWSAccessKeyId=ID\r\nAWSSecretKey=se/c+ret=",
+        #"{"url":"http://a:9000","accessKey":"ID","secretKey":"se\/c+ret=","api":"s3v4","path":"auto"}"#,
+        #"{"AccessKey": {"AccessKeyId": "ID", "SecretAccessKey": "se/c+ret=", "Version": 1}}"#,
     ])
     func credentialsAreReadAsOtherToolsWriteThem(_ text: String) throws {
         let credentials = try S3Credentials(file: Array(text.utf8))
         #expect(credentials.keyID == "ID" && credentials.secret == "se/c+ret=" && credentials.sessionToken == nil)
+        #expect(try S3Credentials(file: credentials.file) == credentials)
         var shown = "\(credentials)"
         dump(credentials, to: &shown)
         #expect(!shown.contains("se/c"))
@@ -23,6 +30,10 @@ import Testing
         ("\nsecret_key = HIDDEN HIDDEN", "line 2"), ("secret_key = “HIDDEN”", "line 1"),
         ("secret_key = HIDDEN\nsecret_key = HIDDEN2", "twice"),
         ("[a]\nsecret_key=HIDDEN\n[b]\nsecret_key=c", "profiles"),
+        ("Access key ID,Secret access key\na,HIDDEN\nb,HIDDEN2", "several"),
+        ("Access key ID,Secret access key\n", "no access key"), (#"{"accessKey":"a","secretKey":"HIDDEN"#, "JSON"),
+        (#"{"accessKey":"a\r\nHIDDEN: b","secretKey":"HIDDEN"}"#, "contains a space"),
+        (#"[{"accessKey":"a","secretKey":"HIDDEN"},{"accessKey":"b","secretKey":"HIDDEN"}]"#, "several"),
     ])
     func badCredentialsAreExplainedButNotQuoted(_ text: String, _ reason: String) throws {
         let problem = try #require(throws: S3Credentials.Problem.self) { try S3Credentials(file: Array(text.utf8)) }

@@ -32,6 +32,12 @@ extension ForeignParser {
         bucket("s3-credentials", "[default]\naws_access_key_id = a # b\nexport AWS_SECRET_ACCESS_KEY='c'\n") {
             (try? S3Credentials(file: $0)) != nil
         },
+        bucket("s3-credentials-csv", "Access key ID,Secret access key\na,\"b\"\n") {
+            (try? S3Credentials(file: $0)) != nil
+        },
+        bucket("s3-credentials-json", #"{"a":[{"accessKey":"a","secretKey":"b"}]}"#) {
+            (try? S3Credentials(file: $0)) != nil
+        },
         bucket("s3-address", "s3://bucket/some/prefix/") { BucketAddress(String(decoding: $0, as: UTF8.self)) != nil },
         bucket("s3-range", "bytes 0-99/1000") { S3Part.range(String(decoding: $0, as: UTF8.self)) != nil },
         bucket("s3-endpoint", "http://[::1]:3900/") { S3Endpoint(String(decoding: $0, as: UTF8.self)) != nil },

@@ -71,9 +71,10 @@ package struct StoreChoice: Sendable, Equatable {
     /// Copies the credentials to where the node can read them, and names that file in `store`.
     func keepCredentials(for store: inout Configuration.Store, in directory: DataDirectory) throws {
         guard let credentials else { return }
+        let key = try S3Credentials(file: credentials).file
         try DataDirectory(path: directory.credentials).create()
         store.credentialsFile = "\(directory.credentials)/\(store.id.prefix(16))"
-        try KeyFile.write(credentials, to: Array(store.credentialsFile.utf8), replacing: true)
+        try KeyFile.write(key, to: Array(store.credentialsFile.utf8), replacing: true)
     }
 
     /// Deletes the node's copy of a store's credentials.

@@ -25,7 +25,7 @@ struct StoreOptions: Sendable, Equatable {
     static let bucketHelp = """
           --endpoint URL      the S3 service, such as https://s3.eu-central-003.backblazeb2.com
           --region NAME       the bucket's region (default: us-east-1)
-          --credentials FILE  a file with aws_access_key_id and aws_secret_access_key lines
+          --credentials FILE  the access key: an AWS profile, or the CSV or JSON from your provider
         """
     static let sourceHelp =
         bucketHelp + "\n  --as-of TIME        read a versioned bucket as it was at TIME, before an intruder damaged it"
