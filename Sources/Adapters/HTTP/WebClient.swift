@@ -30,7 +30,7 @@ package final class WebClient: Sendable {
         quloud_curl_text(handle, CURLOPT_URL, request.address)
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
-        if request.isDirect { quloud_curl_text(handle, CURLOPT_PROXY, "") }
+        if request.isDirect || WebProxy.isBypassed(for: request.address) { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_number(handle, CURLOPT_NOSIGNAL, 1)
         quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
         quloud_curl_number(handle, CURLOPT_TIMEOUT_MS, Int(request.timeout / .milliseconds(1)))
@@ -63,8 +63,9 @@ package final class WebClient: Sendable {
         }
         // A server that talks without end has said enough.
         guard code == CURLE_OK || code == CURLE_WRITE_ERROR && quloud_curl_status(handle) > 0 else {
+            let text = curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)"
             throw WebError(
-                description: curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)",
+                description: text + WebProxy.remark(for: request.address),
                 cause: cause(of: code, isSent: exchange.isSent.load(ordering: .relaxed)))
         }
         return WebAnswer(status: quloud_curl_status(handle), text: exchange.text)

@@ -60,6 +60,7 @@ package struct WebDownload: Sendable {
         defer { curl_easy_cleanup(handle) }
         quloud_curl_text(handle, CURLOPT_URL, address)
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
+        if WebProxy.isBypassed(for: address) { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         for (option, value) in options + [(CURLOPT_NOSIGNAL, 1), (CURLOPT_NOPROGRESS, 0)] {
@@ -92,8 +93,8 @@ package struct WebDownload: Sendable {
         case CURLE_RANGE_ERROR: throw CannotResume()
         case CURLE_HTTP_RETURNED_ERROR: throw WebError(description: "status \(quloud_curl_status(handle))")
         default:
-            throw WebError(
-                description: curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)")
+            let cause = curl_easy_strerror(code).map { String(cString: $0) } ?? "error \(code.rawValue)"
+            throw WebError(description: cause + WebProxy.remark(for: address))
         }
     }
 }

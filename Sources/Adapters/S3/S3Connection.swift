@@ -9,7 +9,7 @@ final class S3Connection: Sendable {
 
     deinit { handle.withLock { curl_easy_cleanup($0) } }
 
-    /// Blocks. Follows no redirect and uses no proxy, so requests reach only the configured endpoint.
+    /// Blocks. Follows no redirect, so requests reach only the configured endpoint, and a proxy on the way.
     func send(
         _ request: S3Request, _ settings: S3Settings, _ credentials: S3Credentials,
         isCancelled: @escaping @Sendable () -> Bool
@@ -34,7 +34,7 @@ final class S3Connection: Sendable {
 
     private static func configure(_ handle: UnsafeMutableRawPointer, _ settings: S3Settings, bodySize: Int) {
         quloud_curl_text(handle, CURLOPT_PROTOCOLS_STR, "http,https")
-        quloud_curl_text(handle, CURLOPT_PROXY, "")
+        if settings.endpoint.isOnLoopback { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
         if !settings.endpoint.isOnLoopback {

@@ -1,3 +1,5 @@
+import QuloudSystem
+
 /// The URL of an S3 service: a scheme, a host and perhaps a port. Without a scheme, it is HTTPS.
 package struct S3Endpoint: Sendable, Equatable, CustomStringConvertible {
     package let description: String
@@ -22,7 +24,7 @@ package struct S3Endpoint: Sendable, Equatable, CustomStringConvertible {
         authority = String(rest.hasSuffix(scheme == "http://" ? ":80" : ":443") ? host : rest)
     }
 
-    var isOnLoopback: Bool { ["127.0.0.1:", "localhost:", "[::1]:"].contains { (authority + ":").hasPrefix($0) } }
+    var isOnLoopback: Bool { WebProxy.isBypassed(for: description) }
 
     package static func isRegion(_ text: String) -> Bool {
         (1...64).contains(text.utf8.count) && text.utf8.allSatisfy(\.isUnreserved)
