@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The bucket suite: a holder with a bucket, typed into households with the packaged services and a real Garage.
+"""The bucket suite: buckets of holders and owners, typed into households with the packaged services and real servers.
 
 Usage: QULOUD=PATH-OF-QULOUD QULOUD_TEST_S3=FOLDER buckets.py [-v] [STORY...]
 
@@ -14,16 +14,19 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[2] / name)
              for name in ("Tests/Household", "Tests/Interop", "scripts/lib")]
+import archived_bucket
 import further_holder
 import household
 import moved_store
+import providers
 
 if __name__ == "__main__":
     if "--list" not in sys.argv and not ("QULOUD_TEST_S3" in os.environ and shutil.which("rclone")):
         print("skipped: Garage or rclone is not installed")
         sys.exit(household.CANNOT_RUN)
-    household.STORIES = {"further-holder": further_holder.story, "moved-store": moved_store.story}
-    household.SHORT_FORM = ["further-holder"]
+    household.STORIES = {"further-holder": further_holder.story, "moved-store": moved_store.story,
+                         "providers": providers.story, "archived-bucket": archived_bucket.story}
+    household.SHORT_FORM = ["further-holder", "providers"]
     # The runner starts each story by running its own file again.
     household.__file__, household.__doc__ = __file__, __doc__
     sys.exit(household.main(sys.argv[1:]))

@@ -9,10 +9,10 @@ import loopback
 from network import shell
 
 
-def serve(machine, port):
-    """Returns the endpoint. The machine trusts its certificate, which is for the name localhost only."""
+def serve(machine, port, name="localhost"):
+    """Returns the endpoint. The machine trusts its certificate, which is for that name only."""
     key, certificate = machine.root / "front.key", machine.path("/etc/ssl/certs/ca-certificates.crt")
-    shell("openssl req -x509 -newkey ed25519 -nodes -subj /CN=localhost -addext subjectAltName=DNS:localhost "
+    shell(f"openssl req -x509 -newkey ed25519 -nodes -subj /CN={name} -addext subjectAltName=DNS:{name} "
           f"-keyout {key} -out {certificate}")
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(certificate, key)
@@ -32,4 +32,4 @@ def serve(machine, port):
         await (await asyncio.start_server(relay, sock=listener, ssl=context)).serve_forever()
 
     threading.Thread(target=asyncio.run, args=[run()], daemon=True).start()
-    return f"https://localhost:{listener.getsockname()[1]}"
+    return f"https://{name}:{listener.getsockname()[1]}"

@@ -72,6 +72,8 @@ def story(kind, internet, has_locks=False):
         nas.sudo(f"quloud backup {FOLDERS}").says("cloud is up to date")
         nas.sudo("quloud status --if-lost this-site")
         eventually("the bucket was tried", lambda: stores(nas)["cloud"]["bucket"].get("traits"))
+        if has_locks:
+            eventually("everything is locked", lambda: stores(nas)["cloud"]["bucket"].get("lockedUntil"))
         nas.sudo("quloud status --if-lost break-in", 0 if has_locks else 3)
         nas.sudo("quloud status").says("of at most 5 % a month")
 

@@ -23,6 +23,46 @@ import Testing
         #expect(found.expiresOldVersions == expiresOld && found.expiresObjects == expiresObjects)
     }
 
+    private static func judged(_ rule: String) throws -> [String] {
+        let text = "<LifecycleConfiguration><Rule>\(rule)</Rule></LifecycleConfiguration>"
+        let found = try #require(S3Lifecycle(Array(text.utf8), prefix: "nas/"))
+        let all = [
+            ("old", found.expiresOldVersions), ("objects", found.expiresObjects), ("unknown", found.hasUnknownRule),
+        ]
+        return all.filter(\.1).map(\.0)
+    }
+
+    @Test(arguments: [
+        (["GLACIER", "STANDARD_IA"], ["objects"]), (["STANDARD_IA", "GLACIER_IR"], []), (["ColdArchive"], ["objects"]),
+        (["MY-TIER", "STANDARD_IA"], ["unknown"]),
+    ])
+    func everyTransitionOfARuleCounts(classes: [String], effects: [String]) throws {
+        let moves = classes.map { "<Transition><Days>30</Days><StorageClass>\($0)</StorageClass></Transition>" }
+        #expect(try Self.judged("<Status>Enabled</Status>" + moves.joined()) == effects)
+    }
+
+    @Test(arguments: [
+        ("<Shred/>", ["unknown"]), ("<Filter><Tag></Tag><Prefix/></Filter>" + expiry, ["objects"]),
+        ("<Filter><Prefix>nas/0</Prefix></Filter>" + old, []),
+        ("<Filter><ObjectSizeLessThan>9</ObjectSizeLessThan></Filter>" + old, []),
+    ])
+    func aRuleIsHarmlessOrHelpfulOnlyIfThatIsCertain(rule: String, effects: [String]) throws {
+        #expect(try Self.judged("<Status>Enabled</Status>" + rule) == effects)
+    }
+
+    @Test(arguments: [
+        ("<Delete/>", "<Age>30</Age>", ["objects"]), ("<Delete/>", "<Age>30</Age><IsLive>false</IsLive>", ["old"]),
+        ("<Delete/>", "<DaysSinceNoncurrentTime>7</DaysSinceNoncurrentTime>", ["old"]),
+        ("<Delete/>", "<NumberOfNewerVersions>2</NumberOfNewerVersions>", []),
+        ("<Delete/>", "<Age>1</Age><MatchesPrefix><Prefix>logs/</Prefix></MatchesPrefix>", []),
+        ("<Delete/>", "<MatchesPrefix><Prefix>na</Prefix><Prefix>logs/</Prefix></MatchesPrefix>", ["objects"]),
+        ("<Delete/>", "<MatchesSuffix><Suffix>a</Suffix></MatchesSuffix>", ["unknown"]),
+        ("<SetStorageClass>ARCHIVE</SetStorageClass>", "<Age>30</Age>", []), ("<Shred/>", "<Age>30</Age>", ["unknown"]),
+    ])
+    func googlesRulesAreJudgedToo(action: String, condition: String, effects: [String]) throws {
+        #expect(try Self.judged("<Action>\(action)</Action><Condition>\(condition)</Condition>") == effects)
+    }
+
     @Test func aListingOfVersionsLeavesOutDeleteMarkers() throws {
         let entry = "<Key>nas/key</Key><VersionId>7</VersionId><LastModified>2027-01-02T03:04:05.678Z</LastModified>"
         func page(_ head: String) -> S3Versions? {

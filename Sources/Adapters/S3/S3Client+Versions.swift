@@ -1,7 +1,7 @@
 import QuloudCore
 import Synchronization
 
-/// Versions, Object Lock and lifecycle rules.
+/// Versions and Object Lock.
 extension S3Client {
     /// From now on each key is read in its last version before `moment`, even if it was deleted later or earlier.
     func pin(to moment: Timestamp) async throws(BlobStoreError) {
@@ -38,69 +38,21 @@ extension S3Client {
         request.addChecksum()
         do {
             // An object may have been deleted since it was listed.
-            _ = try await send(request, to: "lock") { [200, 204, 404, 405].contains($0.status) ? true : nil }
+            _ = try await send(request, to: "lock") {
+                [200, 204].contains($0.status) && $0.errorCode == nil || $0.errorCode == "NoSuchKey" ? true : nil
+            }
         } catch {
-            let question = S3Request(method: "GET", key: key, query: ["retention": ""])
-            let known = try? await send(question, to: "read") {
-                S3Document($0.body)?["Retention/RetainUntilDate"].first
-            }
-            guard let known, known.prefix(19) >= date.prefix(19) else { throw error }
+            guard await isLockedOrGone(key, until: date) else { throw error }
         }
     }
 
-    /// Nil if the key may not read the rules, or the service has none of that kind.
-    func lifecycle() async throws(BlobStoreError) -> S3Lifecycle? {
-        let request = S3Request(method: "GET", key: nil, query: ["lifecycle": ""])
-        return try await send(request, to: "read the lifecycle rules of") { response -> S3Lifecycle?? in
-            if response.status == 404 || response.status == 204 { return .some(S3Lifecycle()) }
-            if response.status == 200 { return .some(S3Lifecycle(response.body, prefix: settings.address.prefix)) }
-            return (400..<500).contains(response.status) || response.status == 501 ? .some(nil) : .none
+    /// Services differ in how they refuse to shorten a lock, or to lock a delete marker.
+    private func isLockedOrGone(_ key: String, until date: String) async -> Bool {
+        let question = S3Request(method: "GET", key: key, query: ["retention": ""])
+        if let lock = try? await send(question, to: "read", accept: { $0.status == 200 ? S3Document($0.body) : nil }) {
+            let end = lock["Retention/RetainUntilDate"].first ?? ""
+            return lock["Retention/Mode"] == ["COMPLIANCE"] && end.prefix(19) >= date.prefix(19)
         }
-    }
-
-    /// Writes a small object, and tries to destroy it as an intruder would. Returns whether the bucket keeps versions, and
-    /// whether a locked one survived.
-    func tryDeletion() async throws(BlobStoreError) -> (isVersioned: Bool, isLocked: Bool) {
-        let (key, content) = ("probe", Array("quloud probe\n".utf8))
-        var put = S3Request(method: "PUT", key: key, body: content)
-        if settings.lockFor > .zero { put.lock(until: time.now.advanced(by: .seconds(3600))) }
-        let isLocking = settings.lockFor > .zero
-        let written = try await send(put, to: "write") { response in
-            // A bucket without Object Lock refuses the headers.
-            response.status == 200 || isLocking && [400, 501].contains(response.status) ? response : nil
-        }
-        guard written.status == 200 else {
-            _ = try await send(S3Request(method: "PUT", key: key, body: content), to: "write") {
-                $0.status == 200 ? true : nil
-            }
-            try await delete(key)
-            return (false, false)
-        }
-        guard try await get(key) == content else {
-            throw BlobStoreError(.absent, "\(settings.address) does not return an object that was just written")
-        }
-        try await delete(key)
-        // Garage names versions, and keeps none.
-        guard let version = written.version, try await has(content, as: key, in: version) else { return (false, false) }
-        var destroy = S3Request(method: "DELETE", key: key, query: ["versionId": version])
-        destroy.headers["x-amz-bypass-governance-retention"] = "true"
-        _ = try await send(destroy, to: "delete") { $0.status < 500 ? true : nil }
-        guard isLocking else { return (true, false) }
-        return (true, try await has(content, as: key, in: version))
-    }
-
-    /// Whether the bucket keeps old versions, as far as a response has suggested it and the service does not deny it.
-    package func keepsVersions() async throws(BlobStoreError) -> Bool {
-        guard hasSeenVersions else { return false }
-        let request = S3Request(method: "GET", key: nil, query: ["versioning": ""])
-        return try await send(request, to: "read the versioning of") { response in
-            guard response.status == 200 else { return response.status < 500 || response.status == 501 ? true : nil }
-            return S3Document(response.body)?["VersioningConfiguration/Status"] == ["Enabled"]
-        }
-    }
-
-    private func has(_ content: [UInt8], as key: String, in version: String) async throws(BlobStoreError) -> Bool {
-        let request = S3Request(method: "GET", key: key, query: ["versionId": version])
-        return try await send(request, to: "read") { $0.status < 500 || $0.status == 501 ? $0.body == content : nil }
+        do { return try await get(key, at: 0, count: 1) == nil } catch { return false }
     }
 }

@@ -5,7 +5,7 @@ import Synchronization
 /// Operations on the objects below one prefix. Each is idempotent, and is retried after a transient fault.
 ///
 /// A failure is `.absent`, which says nothing about any blob. The exceptions are an object that is too large, and a
-/// server error for a range, which may be about that object alone.
+/// range that gets a server error or is archived, which may be about that object alone.
 package final class S3Client: Sendable {
     package let settings: S3Settings
     /// Requests at a time. Reads have as many again, so that a restore does not wait behind uploads.
@@ -168,10 +168,11 @@ package final class S3Client: Sendable {
             let pause = settings.pause(
                 afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter, draw: .random(in: 0..<1))
             guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
-                let explanation = fault.explanation(in: settings.terms, quoting: message)
-                let isOfObject = fault.isServerError && request.headers["range"] != nil
+                var explanation = fault.explanation(in: settings.terms, quoting: message)
+                if fault.mayBeOfProxy { explanation += WebProxy.remark(for: settings.endpoint.description) }
+                let isOfObject = (fault.isServerError || fault.isArchived) && request.headers["range"] != nil
                 let kind: BlobStoreError.Kind = fault == .tooLarge ? .tooLarge : isOfObject ? .failed : .absent
-                throw BlobStoreError(kind, "\(failed): \(explanation)")
+                throw BlobStoreError(kind, "\(failed): \(explanation)", isArchived: fault.isArchived)
             }
         }
     }

@@ -33,18 +33,21 @@ package struct S3Document: Sendable {
     subscript(path: String) -> [String] { texts[path] ?? [] }
 
     /// Each element at `path`, as the texts below it by their relative paths.
-    func records(at path: String) -> [[String: String]] {
-        var (records, current) = ([[String: String]](), [String: String]())
+    func groups(at path: String) -> [[String: [String]]] {
+        var (groups, current) = ([[String: [String]]](), [String: [String]]())
         for element in elements {
             if element.path.hasPrefix(path + "/") {
-                current[String(element.path.dropFirst(path.count + 1))] = element.text
+                current[String(element.path.dropFirst(path.count + 1)), default: []].append(element.text)
             } else if element.path == path {
-                records.append(current)
+                groups.append(current)
                 current = [:]
             }
         }
-        return records
+        return groups
     }
+
+    /// The same where no element repeats.
+    func records(at path: String) -> [[String: String]] { groups(at: path).map { $0.compactMapValues(\.last) } }
 }
 
 private final class Collector {

@@ -36,6 +36,16 @@ enum S3Fault: Error, Sendable, Equatable {
 
     var isServerError: Bool { if case .refused(500...504, _) = self { true } else { false } }
 
+    var isArchived: Bool { if case .refused(_, "InvalidObjectState"?) = self { true } else { false } }
+
+    /// No S3 service has answered.
+    var mayBeOfProxy: Bool {
+        switch self {
+        case .transport, .unconfirmed, .refused(_, nil): true
+        case .refused, .tooLarge, .cancelled: false
+        }
+    }
+
     /// Some services throttle with a status of 400, under codes of their own.
     private static func isThrottling(_ code: String?) -> Bool {
         ["Throttl", "RateLimit", "ConnectionLimit", "RequestLimit", "TooManyRequests", "TemporarilyUnavailable"]

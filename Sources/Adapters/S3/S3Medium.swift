@@ -72,18 +72,11 @@ package final class S3Medium: BucketMedium {
 
     package func close() { client.close() }
 
-    package func traits() async throws(BlobStoreError) -> BucketTraits {
-        var traits = BucketTraits()
-        (traits.isVersioned, traits.isLockProven) = try await client.tryDeletion()
-        let rules = try await client.lifecycle()
-        traits.expiresOldVersions = rules?.expiresOldVersions
-        traits.expiresObjects = rules?.expiresObjects == true
-        return traits
-    }
+    package func traits() async throws(BlobStoreError) -> BucketTraits { try await client.traits() }
 
-    package func extendLocks() async throws(BlobStoreError) -> Int {
+    package func extendLocks() async throws(BlobStoreError) -> Timestamp {
         let end = client.time.now.advanced(by: client.settings.lockFor * 2)
-        var (count, last) = (0, String?.none)
+        var (hasMarker, last) = (false, String?.none)
         var failure: BlobStoreError?
         repeat {
             let keys = try await client.list(after: last, limit: 1000) { $0 }
@@ -92,11 +85,14 @@ package final class S3Medium: BucketMedium {
             // One bad object does not keep the others from their locks.
             if let first = failures.first, failures.count >= Self.failuresMax { throw first }
             failure = failure ?? failures.first
-            count += wanted.count
+            hasMarker = hasMarker || keys.contains("format")
             last = keys.last
         } while last != nil
         if let failure { throw failure }
-        return count
+        guard hasMarker else {
+            throw BlobStoreError(.absent, "cannot lock \(client.settings.address): its listing does not show the store")
+        }
+        return end
     }
 
     private func lock(_ keys: [String], until end: Timestamp) async -> [BlobStoreError] {

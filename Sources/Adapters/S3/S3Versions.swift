@@ -32,24 +32,3 @@ package struct S3Versions: Sendable, Equatable {
         }
     }
 }
-
-/// What the lifecycle rules of a bucket do to the objects below a prefix.
-package struct S3Lifecycle: Sendable, Equatable {
-    package var expiresOldVersions = false
-    /// It deletes them, or moves them to a class that cannot be read at once.
-    package var expiresObjects = false
-
-    package init() {}
-
-    package init?(_ bytes: [UInt8], prefix: String) {
-        guard let document = S3Document(bytes), !document["LifecycleConfiguration"].isEmpty else { return nil }
-        for rule in document.records(at: "LifecycleConfiguration/Rule") where rule["Status"] == "Enabled" {
-            let own = rule["Prefix"] ?? rule["Filter/Prefix"] ?? rule["Filter/And/Prefix"] ?? ""
-            let needsTag = rule["Filter/Tag"] ?? rule["Filter/And/Tag"] != nil
-            guard !needsTag, prefix.hasPrefix(own) || own.hasPrefix(prefix) else { continue }
-            let isArchived = ["GLACIER", "DEEP_ARCHIVE"].contains(rule["Transition/StorageClass"])
-            if rule["Expiration/Days"] ?? rule["Expiration/Date"] != nil || isArchived { expiresObjects = true }
-            if rule["NoncurrentVersionExpiration"] != nil { expiresOldVersions = true }
-        }
-    }
-}

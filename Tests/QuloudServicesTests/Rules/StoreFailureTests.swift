@@ -52,6 +52,28 @@ import Testing
         }
     }
 
+    @Test(arguments: [1, Int.max]) func archivedObjectsAreCalledThatAndDoNotCount(count: Int) async throws {
+        try await Home.with(holders: 0) { home in
+            try await home.addHolder(isBucket: true)
+            try await home.backUp()
+            try await home.perform(AuditRequest())
+            try await home.time.sleep(for: .seconds(30))
+            let holder = home.holders[0]
+            holder.blobs.setArchived(try await holder.blobs.packs(after: nil, limit: count))
+            _ = try? await holder.service.scrubAll()
+            try await home.lookAround()
+            #expect(holder.service.context.watch.archival != nil)
+            #expect(try await home.alarms().contains { $0.name == .holderStoreFailed && $0.text.contains("archived") })
+            #expect(try await home.perform(IfLostRequest(IfLostRequest.thisMachine)).shortfall != nil)
+
+            holder.blobs.setArchived([])
+            try await holder.service.context.lookAtArchivedPacks()
+            try await home.lookAround()
+            try await home.perform(AuditRequest())
+            #expect(try await home.alarms() == [])
+        }
+    }
+
     @Test func aBackupReplacesWhatARevertedHolderHasLost() async throws {
         try await Home.with { home in
             try await home.backUp()

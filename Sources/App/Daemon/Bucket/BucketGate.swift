@@ -11,17 +11,31 @@ final class BucketGate: MeteredStore {
         /// Stops new chunks but not reads, as with a full bucket or a read-only key.
         var writeFailure: BlobStoreError?
         var alarm = Promise<Void>()
+        /// Of work that the bucket refuses while it reads and writes, with the uptime at which each is tried again.
+        var failures: [ChoreFailure] = []
+        var retries: [StoreChore: Duration] = [:]
     }
 
     let budget: ReadBudget
     private let state: Mutex<State>
 
-    init(place: String, budget: ReadBudget) {
+    private let time: any TimeSource
+
+    init(place: String, budget: ReadBudget, time: any TimeSource) {
         self.budget = budget
+        self.time = time
         state = Mutex(State(store: .failure(BlobStoreError(.absent, "still connecting to \(place)"))))
     }
 
-    func set(_ store: Result<BucketBlobStore, BlobStoreError>) { state.withLock { $0.store = store } }
+    func set(_ store: Result<BucketBlobStore, BlobStoreError>) {
+        state.withLock { state in
+            state.store = store
+            // An outage explains them.
+            if case .failure = store { (state.failures, state.retries) = ([], [:]) }
+        }
+    }
+
+    var failures: [ChoreFailure] { state.withLock { $0.failures } }
 
     var writeFailure: BlobStoreError? {
         get { state.withLock { $0.writeFailure } }
@@ -45,10 +59,34 @@ final class BucketGate: MeteredStore {
             return try await body(store)
         } catch {
             let failure = error as? BlobStoreError ?? BlobStoreError(.absent, ConfiguredBucket.explain(error))
-            guard !Task.isCancelled else { throw failure }
+            // An archived pack says nothing about the bucket.
+            guard !Task.isCancelled, !failure.isArchived || failure.kind == .absent else { throw failure }
             if isWrite { writeFailure = BlobStoreError(.absent, failure.description) }
             state.withLock { $0.alarm }.fulfil(.success(()))
             throw failure
+        }
+    }
+
+    /// After a failure, fails at once for a growing time.
+    private func doing<Value>(
+        _ chore: StoreChore, _ body: (BucketBlobStore) async throws -> Value
+    ) async throws(BlobStoreError) -> Value {
+        let (failure, retry) = state.withLock { ($0.failures.of(chore), $0.retries[chore]) }
+        if let failure, let retry, time.uptime < retry { throw BlobStoreError(.absent, failure.problem) }
+        do {
+            let value = try await using(body)
+            note(chore, problem: nil)
+            return value
+        } catch {
+            if !Task.isCancelled, isReadable { note(chore, problem: error.description) }
+            throw error
+        }
+    }
+
+    private func note(_ chore: StoreChore, problem: String?) {
+        state.withLock { state in
+            state.failures.note(chore, problem: problem, at: time.now)
+            state.retries[chore] = state.failures.of(chore).map { time.uptime + $0.pause }
         }
     }
 
@@ -76,11 +114,13 @@ final class BucketGate: MeteredStore {
 
     func punch(_ holes: [Range<Int64>], in pack: PackID) -> Bool { false }
 
-    func remove(_ packs: [PackID]) async throws(BlobStoreError) { try await using { try await $0.remove(packs) } }
+    func remove(_ packs: [PackID]) async throws(BlobStoreError) {
+        try await doing(.deleting) { try await $0.remove(packs) }
+    }
 
     func quarantine(_ pack: PackID) async throws(BlobStoreError) { try await using { try await $0.quarantine(pack) } }
 
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
-        try await using { try await $0.packs(after: pack, limit: limit) }
+        try await doing(.listing) { try await $0.packs(after: pack, limit: limit) }
     }
 }

@@ -21,6 +21,9 @@ actor BucketUpkeep: RemoteStore {
     private let opened: IndexOpening.Opened
     private var store: BucketBlobStore?
     private var savedReads: MonthlyReads
+    /// Each probe is an upload.
+    private var probePauses = Backoff(.seconds(1), upTo: .seconds(900))
+    private var nextProbe = Duration.zero
 
     /// Providers bill every request, so a healthy bucket is checked rarely.
     private static let checkEvery: Duration = .seconds(60)
@@ -29,7 +32,8 @@ actor BucketUpkeep: RemoteStore {
         let reads = ReadsFile(opening.directory).read(limit: bucket.readLimit)
         let client = S3Client(bucket.settings, time: opening.time)
         let gate = BucketGate(
-            place: bucket.place, budget: ReadBudget(limit: bucket.readLimit, from: reads) { ReadsFile.month })
+            place: bucket.place, budget: ReadBudget(limit: bucket.readLimit, from: reads) { ReadsFile.month },
+            time: opening.time)
         heads = BucketHeads(opened.index, in: opening.directory.heads, client: client, gate: gate)
         self.bucket = bucket
         self.client = client
@@ -83,24 +87,31 @@ actor BucketUpkeep: RemoteStore {
                 indexed.fulfil(.success(()))
             }
         } catch {
-            gate.set(.failure(BlobStoreError(.absent, ConfiguredBucket.explain(error))))
+            let isArchived = (error as? BlobStoreError)?.isArchived == true
+            gate.set(.failure(BlobStoreError(.absent, ConfiguredBucket.explain(error), isArchived: isArchived)))
             return false
         }
+        // The watch keeps what is still archived.
+        try? await context.lookAtArchivedPacks()
         if isVersioned.value == nil, client.hasSeenVersions { isVersioned.set(try? await client.keepsVersions()) }
         // The gate keeps the reason of a failure.
         return (try? await resumeWriting()) != nil
     }
 
     private func resumeWriting() async throws {
-        if gate.writeFailure != nil {
+        if let failure = gate.writeFailure {
+            guard opening.time.uptime >= nextProbe else { throw failure }
+            nextProbe = opening.time.uptime + probePauses.next()
             try await gate.using(toWrite: true) { @Sendable [client] _ in
                 // As large as a blob, or a full bucket might accept it.
                 try await client.put("probe", [UInt8](repeating: 0, count: StoredBlob.sizeMax))
-                try await client.delete("probe")
+                // A key that may not delete can still write, and the next probe replaces this one.
+                try? await client.delete("probe")
             }
             gate.writeFailure = nil
         }
         try await heads.upload()
+        probePauses.reset()
     }
 
     /// In the order of `StoreOpening`: marker, note, index.

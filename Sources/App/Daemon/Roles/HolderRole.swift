@@ -101,6 +101,8 @@ struct HolderRole: Sendable {
         if case .bucket(let upkeep) = store {
             status.bucket = upkeep.bucket.status(upkeep.gate.budget.reads, storedBytes: status.storedBytes)
             if upkeep.isVersioned.value == true { status.bucket?.isVersioned = true }
+            status.bucket?.failing = upkeep.gate.failures.isEmpty ? nil : upkeep.gate.failures
+            status.problem = status.problem ?? context.watch.archival
             if status.problem == nil, upkeep.indexed.current == nil {
                 status.problem = "the holder answers no requests until it has checked its index against the bucket"
             }

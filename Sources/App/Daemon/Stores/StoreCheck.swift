@@ -62,13 +62,13 @@ package struct StoreCheck: Sendable {
         let traits = try await explained { try await bucket.traits() }
         guard store.lockFor == .zero || traits.isLockProven else {
             throw Failure(
-                .failed, "\(store.place) does not enforce Object Lock: a locked object could be deleted",
-                hint: "create a bucket with Object Lock enabled, or leave out --lock-for")
+                .failed, "\(store.place) \(traits.lockObstacle.text)",
+                hint: "\(traits.lockObstacle.hint), or leave out --lock-for")
         }
         guard !traits.expiresObjects else {
             throw Failure(.failed, "\(store.place): \(BucketTraits.expiring)", hint: BucketTraits.expiringHint)
         }
-        return traits.versionAdvice.map { ["\(store.place): \($0)"] } ?? []
+        return traits.warnings.map { "\(store.place): \($0)" }
     }
 
     func explained<Value>(_ work: () async throws -> Value) async throws -> Value {

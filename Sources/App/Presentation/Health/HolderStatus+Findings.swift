@@ -23,7 +23,9 @@ extension HolderStatus {
                         : "free some disk space, or change [holder] capacity or reserve_free, which are also under Settings"
                 ))
         }
-        if bucket != nil, problem == nil, unreadable > 0 {
+        if problem == nil, let bucket, let worst = bucket.failing?.max(by: { $0.count < $1.count }) {
+            findings.append(worst.finding(.storeTroubled, of: "", in: bucket.address, time))
+        } else if bucket != nil, problem == nil, unreadable > 0 {
             findings.append(
                 Finding(
                     .note, .storeTroubled,

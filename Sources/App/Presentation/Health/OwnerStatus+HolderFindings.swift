@@ -52,6 +52,13 @@ extension OwnerStatus {
     }
 
     private func failedStore(_ holder: Holder, _ name: String) -> Finding? {
+        if holder.isArchived == true {
+            return Finding(
+                .attention, .holderStoreFailed, of: name,
+                "objects in the bucket of \(name) are archived, so their replicas cannot be read and do not count",
+                hint: "ask its administrator to remove the lifecycle rule, "
+                    + "and to move the objects to a storage class with instant access")
+        }
         guard let fault = holder.store else { return nil }
         let hint = "ask its administrator to run `quloud status` there"
         guard fault == .unusable else {

@@ -42,7 +42,15 @@ extension StoreStatus {
                 .note, .ownStoreSameDisk, "store \(name) is on the same disk as this node or its files",
                 "add a store on another disk, or a bucket")
         }
-        return findings + (bucket?.findings(of: self.name, time) ?? [])
+        let failures = (failing ?? []).filter { $0.isLasting || !isAway }
+        // One finding, because programs tell them apart by name and subject.
+        if problem == nil, let worst = failures.filter({ $0.chore != .locks }).max(by: { $0.count < $1.count }) {
+            findings.append(worst.finding(.ownStoreFailed, of: self.name, in: "store \(name)", time))
+        }
+        let ofBucket = [
+            bucket?.rulesFinding(of: self.name), bucket?.lockFinding(of: self.name, failures.of(.locks), time),
+        ]
+        return findings + ofBucket.compactMap(\.self)
     }
 
     func isOverdue(_ time: TimeText) -> Bool { time.now > dueAt }
@@ -51,47 +59,44 @@ extension StoreStatus {
 }
 
 extension StoreStatus.Bucket {
-    fileprivate func findings(of store: String, _ time: TimeText) -> [Finding] {
-        guard let traits else { return [] }
+    fileprivate func rulesFinding(of store: String) -> Finding? {
+        guard let traits else { return nil }
         let name = "store \(SafeText.line(store))"
-        var findings: [Finding] = []
         if traits.expiresObjects {
-            findings.append(
-                Finding(
-                    .attention, .bucketRules, of: store, "\(name): \(BucketTraits.expiring)",
-                    hint: BucketTraits.expiringHint))
-        } else if traits.expiresOldVersions == false, let advice = traits.versionAdvice {
-            findings.append(Finding(.note, .bucketRules, of: store, "\(name): \(advice)"))
+            return Finding(
+                .attention, .bucketRules, of: store, "\(name): \(BucketTraits.expiring)",
+                hint: BucketTraits.expiringHint)
         }
-        guard lockSeconds > 0 else { return findings }
-        if !traits.isLockProven {
-            findings.append(
-                Finding(
-                    .attention, .bucketUnlocked, of: store,
-                    "\(name) does not enforce Object Lock, so an intruder could erase it",
-                    hint: "use a bucket with Object Lock enabled, or set lock_for to 0s"))
-        } else if let lockedAt, time.now - lockedAt > lockSeconds * 1100 {
-            findings.append(
-                Finding(
-                    .attention, .bucketUnlocked, of: store,
-                    "the locks in \(name) were last extended \(time.words(lockedAt))",
-                    hint:
-                        "keep the node running, and allow its key s3:PutObjectRetention; `quloud events` has the error")
-            )
+        guard !traits.warnings.isEmpty else { return nil }
+        return Finding(.note, .bucketRules, of: store, "\(name): \(traits.warnings.joined(separator: "; also, "))")
+    }
+
+    fileprivate func lockFinding(of store: String, _ failure: ChoreFailure?, _ time: TimeText) -> Finding? {
+        guard lockSeconds > 0 else { return nil }
+        let name = "store \(SafeText.line(store))"
+        // Until the first pass, the traits may be from before the lock was set.
+        if let traits, !traits.isLockProven, failure != nil || lockedUntil != nil {
+            return Finding(
+                .attention, .bucketUnlocked, of: store, "\(name) \(traits.lockObstacle.text)",
+                hint: "an intruder might erase it; \(traits.lockObstacle.hint), or set lock_for to 0s")
         }
-        return findings
+        guard failure != nil || !isLockedAsAsked(time) else { return nil }
+        let extent = lockedUntil.map { "is locked only until \(time.date($0))" } ?? "is not yet known to be locked"
+        let text = "some data in \(name) \(extent)"
+        if let failure {
+            return Finding(
+                failure.isLasting || !isLockedAsAsked(time) ? .attention : .note, .bucketUnlocked, of: store,
+                "\(text), and extending the locks has failed: \(SafeText.line(failure.problem))",
+                hint: "the key needs s3:PutObjectRetention and s3:GetObjectRetention; the node tries again within "
+                    + "\(HumanText.duration(failure.pause)), and when it is restarted")
+        }
+        // A longer setting raises no alarm while the locks follow it. Each pass doubles the setting of its time.
+        let (start, end) = (lockedAt ?? time.now, lockedUntil ?? .max)
+        let isOverdue = time.now - start > min(lockSeconds * 1100, end / 100 * 55 - start / 100 * 55)
+        return Finding(
+            isOverdue ? .attention : .note, .bucketUnlocked, of: store, text,
+            hint: "keep the node running; it extends the locks, with one request per object")
     }
-}
 
-extension BucketTraits {
-    package static let expiring = "a lifecycle rule deletes or archives its objects, which would destroy the backups"
-    package static let expiringHint = "remove that rule, or limit it to another prefix"
-    static let versionsHint = "add a lifecycle rule that expires noncurrent versions, for example after 30 days"
-
-    /// Nil if deleting frees space.
-    package var versionAdvice: String? {
-        guard isVersioned, expiresOldVersions != true else { return nil }
-        let rule = expiresOldVersions == nil ? "unless it has one, " : ""
-        return "the bucket keeps old versions, so pruned data is still billed; \(rule)\(Self.versionsHint)"
-    }
+    func isLockedAsAsked(_ time: TimeText) -> Bool { lockedUntil ?? .min >= time.now + lockSeconds * 1000 }
 }

@@ -12,9 +12,12 @@ package struct BlobStoreError: Error, Sendable, Equatable, CustomStringConvertib
     package let kind: Kind
     /// What was done to what, and why it failed; no secret.
     package let description: String
-    package init(_ kind: Kind, _ description: String) {
+    /// The object is in a bucket's archive, and cannot be read until somebody has it restored.
+    package let isArchived: Bool
+    package init(_ kind: Kind, _ description: String, isArchived: Bool = false) {
         self.kind = kind
         self.description = description
+        self.isArchived = isArchived
     }
 
     /// A batch was used after its end.

@@ -8,6 +8,21 @@ package struct BucketTraits: Codable, Sendable, Equatable {
     package var expiresObjects = false
     /// The service refused to delete a locked version.
     package var isLockProven = false
+    /// What the node could not find out. The other fields say nothing about it.
+    package var unknown: [Unknown] = []
+
+    package enum Unknown: String, Codable, Sendable, CaseIterable {
+        /// The lifecycle rules cannot be read.
+        case lifecycle
+        /// A lifecycle rule has an action or a storage class that the node does not know.
+        case ruleEffect = "rule_effect"
+        /// An old version cannot be read.
+        case oldVersions = "old_versions"
+        /// The lock of an object cannot be read.
+        case retention
+        /// The versions in a locked bucket cannot be listed.
+        case versionList = "version_list"
+    }
 
     package init() {}
 }
@@ -44,6 +59,6 @@ package protocol StoreMedium: Sendable {
 package protocol BucketMedium: StoreMedium {
     /// Writes, reads and deletes a small object to find out.
     func traits() async throws(BlobStoreError) -> BucketTraits
-    /// Extends the lock of every object, one request each. Returns how many there are.
-    func extendLocks() async throws(BlobStoreError) -> Int
+    /// Extends the lock of every object, one request each. Returns the date up to which all are locked.
+    func extendLocks() async throws(BlobStoreError) -> Timestamp
 }

@@ -156,12 +156,16 @@ extension HolderContext {
         do throws(BlobStoreError) {
             let size = StoredBlob.size(forSealed: min(holding.size, Limits.sealedChunkSizeMax))
             guard let blob = try await blobs.read(size, at: holding.place) else { return .nothing }
+            noting(watch.isUnarchived(holding.place.pack))
             // Its pack ends before it.
             if blob.isEmpty, holding.place.offset > 0 { return .nothing }
             let sealed = try? StoredBlob.unwrap(
                 blob, expecting: holding.chunk, ownershipKey: terms.ownershipKey, keys: keys)
             return sealed.map { .right(sealed: $0, stored: blob.count) } ?? .wrong
         } catch {
+            if error.isArchived, error.kind != .absent {
+                noting(watch.isArchived(holding.place.pack, error.description, at: time.now))
+            }
             return .unreadable(error)
         }
     }
@@ -173,7 +177,7 @@ extension HolderContext {
         case .nothing: break
         case .unreadable(let error):
             counters.update { $0.unreadable += 1 }
-            if error.kind == .absent { noting(watch.isAbsent(error.description)) }
+            if error.kind == .absent { noting(watch.isAbsent(error.description, isArchived: error.isArchived)) }
         }
         return found.heldBytes
     }

@@ -98,7 +98,7 @@ package final class HolderContext: Sendable {
             return min(settings.capacityBytes - used, disk - settings.reserveFreeBytes)
         } catch {
             switch error.kind {
-            case .absent: noting(watch.isAbsent(error.description))
+            case .absent: noting(watch.isAbsent(error.description, isArchived: error.isArchived))
             case .degraded: noting(watch.gaveUp(error.description))
             default: throw error
             }

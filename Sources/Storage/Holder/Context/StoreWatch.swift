@@ -34,6 +34,9 @@ package final class StoreWatch: Sendable {
         var surrender: String?
         /// Why no blob that was tried could be read.
         var illegibility: String?
+        var isAbsenceArchival = false
+        /// Some of the packs that are archived, with what the bucket said. Other packs may be fine.
+        var archived: [(pack: PackID, why: String)] = []
         var lossAt: Timestamp?
         var probedAt: Duration?
         var told: String?
@@ -50,16 +53,21 @@ package final class StoreWatch: Sendable {
 
         /// What is to be said, the first time.
         mutating func change() -> Change? {
-            let isWrong = problem != nil
-            guard isWrong != (told != nil) else { return nil }
-            told = problem
-            return problem.map { .trouble($0) } ?? .over
+            let trouble = problem ?? archived.first?.why
+            guard (trouble != nil) != (told != nil) else { return nil }
+            told = trouble
+            return trouble.map { .trouble($0) } ?? .over
         }
     }
     private let state = Mutex(State())
 
     /// What is wrong with the store, in words; `nil` when nothing is.
     package var problem: String? { state.withLock(\.problem) }
+
+    /// Why a pack cannot be read although it is there; nil if none is known to be archived.
+    package var archival: String? { state.withLock(\.archived.first?.why) }
+
+    var archivedPacks: [PackID] { state.withLock { $0.archived.map(\.pack) } }
 
     /// So many blobs are gone that it may be the volume. If they are gone for good, a person says so by taking the index away.
     package var isDoubtful: Bool { state.withLock(\.gone.isDoubtful) }
@@ -69,6 +77,7 @@ package final class StoreWatch: Sendable {
         state.withLock { state in
             var store = StoreState()
             store.lossAt = state.lossAt
+            store.isArchived = !state.archived.isEmpty || state.absence != nil && state.isAbsenceArchival
             if state.problem != nil { store.condition = .readOnly }
             if state.absence != nil && !isReadable || state.illegibility != nil || state.gone.isDoubtful {
                 store.condition = .unusable
@@ -91,6 +100,26 @@ package final class StoreWatch: Sendable {
         state.withLock { state in
             if let last = state.lossAt, now.since(last) < .seconds(6 * 3600) { return }
             state.lossAt = now
+        }
+    }
+
+    /// Like a loss, the first one has owners prove their copies again, so that only those count that can be read.
+    func isArchived(_ pack: PackID, _ why: String, at now: Timestamp) -> Change? {
+        if archival == nil { lostMany(at: now) }
+        return state.withLock { state in
+            let isNew = !state.archived.contains { $0.pack == pack }
+            if isNew, state.archived.count < GoneRule.window { state.archived.append((pack, why)) }
+            return state.change()
+        }
+    }
+
+    /// The pack has answered, or is gone.
+    func isUnarchived(_ pack: PackID) -> Change? {
+        state.withLock { state in
+            guard let index = state.archived.firstIndex(where: { $0.pack == pack }) else { return nil }
+            state.archived.remove(at: index)
+            state.illegibility = nil
+            return state.change()
         }
     }
 
@@ -129,9 +158,9 @@ package final class StoreWatch: Sendable {
     }
 
     /// The store said that it is not there.
-    package func isAbsent(_ why: String) -> Change? {
+    package func isAbsent(_ why: String, isArchived: Bool = false) -> Change? {
         state.withLock { state in
-            state.absence = why
+            (state.absence, state.isAbsenceArchival) = (why, isArchived)
             return state.change()
         }
     }

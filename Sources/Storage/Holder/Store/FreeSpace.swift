@@ -22,7 +22,14 @@ package struct FreeSpace: Sendable {
             guard let last = records.last else { return }
             position = last.pack
             for record in records {
-                try await context.openPacks.exclusively(record.pack) { try await tidy(record.pack, isUrgent: isUrgent) }
+                do {
+                    try await context.openPacks.exclusively(record.pack) {
+                        try await tidy(record.pack, isUrgent: isUrgent)
+                    }
+                } catch let error as BlobStoreError where error.isArchived && error.kind != .absent {
+                    // It cannot be copied, which does not keep the others from being deleted.
+                    context.noting(context.watch.isArchived(record.pack, error.description, at: context.time.now))
+                }
             }
         }
     }

@@ -96,7 +96,10 @@ package actor Scrub {
         do {
             stretch = try await StoreStretch(after: position, limit: count, in: context)
         } catch let error as BlobStoreError where context.budget != nil {
-            context.noting(context.watch.isAbsent(error.description))
+            // A bucket that only refuses the listing still takes and returns blobs.
+            if (context.blobs as? any MeteredStore)?.isReadable != true {
+                context.noting(context.watch.isAbsent(error.description, isArchived: error.isArchived))
+            }
             gap = error.description
             return 0
         }
@@ -111,7 +114,9 @@ package actor Scrub {
         let held = await context.read(holding, terms)
         if let budget = context.budget {
             budget.count(held, of: holding, for: .scrub)
-            if case .unreadable = held { gap = context.watch.problem ?? "a blob could not be read" }
+            if case .unreadable = held {
+                gap = context.watch.problem ?? context.watch.archival ?? "a blob could not be read"
+            }
         }
         switch held {
         case .damaged, .missing: return holding.state.isWhole

@@ -190,7 +190,7 @@ extension Finding.Name {
         case .serverLive: ("backups", "The folder of a database server was read while the server ran.")
         case .holdsLarge: ("snapshots", "Held snapshots keep more data than their backup has now.")
         case .drillDiffers: ("drill", "A file differs from its backup, although its size and times are unchanged.")
-        case .holderStoreFailed: ("holders", "A holder reports that its store is unusable or read-only.")
+        case .holderStoreFailed: ("holders", "A holder reports that its store is unusable, read-only or archived.")
         case .recoveryNeedsMachine: ("restore", "Some data is only in a bucket that the recovery phrase cannot open.")
         case .componentFailed: ("node", "A part of the node cannot run. The node keeps trying, and the rest works.")
         case .stateDamaged: ("node", "A file in the data directory is damaged.")
@@ -198,12 +198,13 @@ extension Finding.Name {
         case .notChecked: ("holders", "The node has not asked its holders since it started.")
         case .ownStoreAway: ("stores", "An own disk has been unplugged for longer than its `away_max`.")
         case .ownStoreBehind: ("stores", "An own store lacks some data, or the newest catalog head.")
-        case .ownStoreFailed: ("stores", "An own store cannot be opened or written to.")
+        case .ownStoreFailed: ("stores", "An own store cannot be opened or written to, or a check of it fails.")
         case .ownStoreFull: ("stores", "An own store has no space left.")
         case .ownStoreOldPhrase:
             ("stores", "An own store has not been attached since the recovery phrase was replaced.")
         case .ownStoreSameDisk: ("stores", "An own store is on the disk of the data directory or of a backup set.")
-        case .bucketRules: ("stores", "A bucket's lifecycle rules delete its objects, or never its old versions.")
+        case .bucketRules:
+            ("stores", "A bucket's rules delete its objects or never its old versions, or cannot be checked.")
         case .bucketUnlocked: ("stores", "Object Lock does not protect a bucket as `lock_for` asks.")
         case .bucketCostly:
             ("store", "A bucket node downloads everything for checks, or its bucket keeps old versions.")

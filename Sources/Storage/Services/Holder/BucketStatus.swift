@@ -1,3 +1,4 @@
+import QuloudCore
 import QuloudHolder
 
 /// The bucket in which a holder stores its blobs.
@@ -19,6 +20,8 @@ package struct BucketStatus: Codable, Sendable, Equatable {
     package var isScrubCapped: Bool
     /// The bucket keeps old versions, so deleting frees nothing by itself; nil if no response has shown that.
     package var isVersioned: Bool?
+    /// Listing or deleting, if it failed the last time; nil otherwise.
+    package var failing: [ChoreFailure]?
 
     package init(address: String, endpoint: String, reads: MonthlyReads, limit: Int64?, storedBytes: Int64) {
         (self.address, self.endpoint, limitBytes) = (address, endpoint, limit)

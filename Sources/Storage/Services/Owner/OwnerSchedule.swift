@@ -29,6 +29,7 @@ package actor OwnerSchedule {
     private var prunedAt: Timestamp?
     private var hasPublishedHead = false
     private let stores = StoreUpkeep()
+    private let chores = StoreChores()
     /// Work that was cancelled, by its name, with the uptime at which it may start again.
     private var postponed: [String: Duration] = [:]
     /// Backups by schedule begin up to this much later, so that nodes of one configuration do not all begin at once.
@@ -151,7 +152,11 @@ package actor OwnerSchedule {
             PeriodicTask(
                 "checks of own stores", title: "the check of own stores", after: Self.tick, every: .seconds(60)
             ) {
-                try await StoreUpkeep.runDaily(for: self.owner, observer: $0)
+                try await self.chores.runDaily(for: self.owner, observer: $0)
+            },
+            PeriodicTask("extension of locks", title: "the extension of locks", after: Self.tick, every: .seconds(60)) {
+                _ in
+                try await self.chores.extendLocks(for: self.owner)
             },
             PeriodicTask("drills", title: "a scheduled drill", after: .seconds(600), every: Self.hour) { _ in
                 try await self.drill()

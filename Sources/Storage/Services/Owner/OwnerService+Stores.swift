@@ -93,7 +93,8 @@ extension OwnerService {
         let isBackingUp = board.work.contains { $0.kind == .backup }
         return context.stores.all.map { known in
             var status = StoreStatus(
-                known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey)
+                known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey,
+                now: context.time.now)
             if isBackingUp, known.writable != nil { status.mayUnplug = false }
             return status
         }

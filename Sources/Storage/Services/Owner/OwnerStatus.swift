@@ -29,6 +29,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var runs: NodeVersion?
         /// What is wrong with the holder's store, by its own report; nil if it works.
         package var store: StoreFault?
+        /// The holder reports that objects in its bucket are archived; nil otherwise.
+        package var isArchived: Bool?
     }
     package enum StoreFault: String, Codable, Sendable, CaseIterable {
         case unusable
@@ -275,7 +277,8 @@ extension OwnerStatus {
                     valid: $0.replicas.valid, unproved: $0.replicas.unproved, suspect: $0.replicas.suspect,
                     lost: $0.replicas.lost,
                     sealedBytes: $0.sealedBytes, oldestProof: $0.oldestProof?.milliseconds,
-                    runs: $0.profile.map(NodeVersion.init), store: StoreFault($0.profile?.store.condition))
+                    runs: $0.profile.map(NodeVersion.init), store: StoreFault($0.profile?.store.condition),
+                    isArchived: $0.profile?.store.isArchived == true ? true : nil)
             }, sets: sets,
             drills: drills.map {
                 Drill(

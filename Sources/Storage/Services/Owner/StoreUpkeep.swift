@@ -2,13 +2,12 @@ import QuloudCore
 import QuloudOwner
 import QuloudRuntime
 
-/// Decides when own stores catch up, and does their daily work.
+/// Decides when own stores catch up, and how much of a bucket is read back.
 actor StoreUpkeep {
     /// The holders that the last attempt had. With another one, more may be within reach.
     private var lastHolders: [any AttachedStore] = []
     private var nextAttempt = Duration.zero
     private var backoff = Backoff(.seconds(20), upTo: .seconds(600))
-    private static let day: Duration = .seconds(86_400)
 
     /// Whether stores are behind, and it is time to try.
     func isCatchUpDue(for owner: OwnerService) async throws -> Bool {
@@ -33,52 +32,8 @@ actor StoreUpkeep {
         return true
     }
 
-    /// One store that fails does not keep the others from theirs.
-    static func runDaily(for owner: OwnerService, observer: @escaping Observer) async throws {
-        var failure: (any Error)?
-        for store in owner.context.stores.writable {
-            do { try await runDaily(store, owner, observer) } catch {
-                // A disk may go at any time.
-                if owner.context.stores[store.id]?.attached === store.attached { failure = Failure(ofStore: error) }
-            }
-        }
-        if let failure { throw failure }
-    }
-
-    private static func runDaily(_ known: KnownStore, _ owner: OwnerService, _ observer: @escaping Observer)
-        async throws
-    {
-        let context = owner.context
-        let now = context.time.now
-        guard let holder = known.holder else { return }
-        if let bucket = holder.medium as? any BucketMedium { try await extendLocks(of: known, bucket, context) }
-        guard
-            now.since(known.record.tendedAt ?? Timestamp(milliseconds: 0)) >= (context.isQuietTime ? day * 2 : day / 2)
-        else { return }
-        try await owner.list(known)
-        try await owner.checkHead(of: known)
-        try await holder.emptyTrash()
-        if let bucket = holder.medium as? any BucketMedium {
-            let traits = try await bucket.traits()
-            try await context.note(about: known.id) { $0.traits = traits }
-            try await sample(known, owner, observer)
-        }
-        try await context.note(about: known.id) { $0.tendedAt = now }
-    }
-
-    /// Locks last for twice the time that is promised, so one pass in that time is enough.
-    private static func extendLocks(of known: KnownStore, _ bucket: any BucketMedium, _ context: OwnerContext)
-        async throws
-    {
-        let (now, lock) = (context.time.now, Duration.seconds(known.store.site.lockSeconds))
-        guard lock > .zero, known.record.lockedAt.map({ now.since($0) >= lock * 0.9 }) ?? true else { return }
-        _ = try await bucket.extendLocks()
-        let traits = try await bucket.traits()
-        try await context.note(about: known.id) { ($0.lockedAt, $0.traits) = (now, traits) }
-    }
-
-    private static func sample(_ known: KnownStore, _ owner: OwnerService, _ observer: @escaping Observer) async throws
-    {
+    /// Reads back as much of a bucket as its allowance leaves.
+    static func sample(_ known: KnownStore, _ owner: OwnerService, _ observer: @escaping Observer) async throws {
         let context = owner.context
         let stored = try await context.catalog.summary().stores.first { $0.holder.node.id == known.id }
         var sample = SampleRule.current(known.record.sample, at: context.time.now)

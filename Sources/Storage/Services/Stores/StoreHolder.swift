@@ -77,7 +77,11 @@ final class StoreHolder: AttachedStore {
     /// Deletes what was released long enough ago.
     func emptyTrash() async throws {
         let usage = try await context.index.usage()
-        guard writeObstacle == nil, usage.trashedChunks + usage.damagedChunks + usage.missingChunks > 0 else { return }
+        guard writeObstacle == nil else { return }
+        guard usage.trashedChunks + usage.damagedChunks + usage.missingChunks > 0 else {
+            // A pack that could not be deleted has no chunks in the index any more.
+            return try await FreeSpace(context).run(isUrgent: false)
+        }
         _ = try await ExpireLeases(context).emptyTrash()
     }
 

@@ -15,6 +15,7 @@ struct StoreOpener: Sendable {
     func open(_ store: OwnStore, on medium: any StoreMedium) async throws -> (StoreHolder, StoreIndex) {
         let (secret, keyOwner) = try await secret(of: store, on: medium)
         let isWritten = mayWrite && store.role != nil && !context.settings.readsOnly
+        if isWritten { try await context.limitLockedUntil(of: store) }
         let obstacle = isWritten ? await medium.writeObstacle() : StoreHolder.readOnly
         let sharesDisk = store.site.isBucket ? false : await ports.sharesDisk(store.site)
         let index = try await ports.openIndex(store.id)

@@ -19,6 +19,8 @@ package struct StoreStatus: Codable, Sendable, Equatable {
         package var lockSeconds: Int64
         /// When the locks of all objects were last extended.
         package var lockedAt: Int64?
+        /// Every object is locked until then; nil until the node has locked them all.
+        package var lockedUntil: Int64?
         /// What the bucket does with objects; nil until that was tried.
         package var traits: BucketTraits?
     }
@@ -65,12 +67,14 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var bucket: Bucket?
     /// Stored bytes that could not be restored without it; only `stores remove` counts them.
     package var soleBytes: Int64?
+    /// Regular work that failed the last time; nil if there is none.
+    package var failing: [ChoreFailure]?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }
 
 extension StoreStatus {
-    init(_ known: KnownStore, _ summary: CatalogSummary, isCurrent: Bool, phrase: HeadKey) {
+    init(_ known: KnownStore, _ summary: CatalogSummary, isCurrent: Bool, phrase: HeadKey, now: Timestamp) {
         let (store, record) = (known.store, known.record)
         let held = summary.stores.first { $0.holder.node.id == store.id }
         let failure = known.failure
@@ -86,13 +90,14 @@ extension StoreStatus {
             mayUnplug: !store.site.isBucket && !known.isInUse && (isCurrent || store.role == nil),
             freeBytes: known.attached == nil ? nil : known.freeBytes, listedAt: record.listedAt?.milliseconds,
             needsOldPhrase: store.role != nil && record.owner != nil && record.owner != phrase,
-            sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn)
+            sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn(at: now))
+        if !record.failures.isEmpty { failing = record.failures }
         guard store.site.isBucket else { return }
         bucket = Bucket(
             endpoint: store.site.endpoint, samplePercent: store.samplePercent, sampledBytes: record.sample.bytes,
             sampledChunks: record.sample.chunks, sampledSince: record.sample.since.milliseconds,
             lockSeconds: store.site.lockSeconds, lockedAt: record.lockedAt?.milliseconds,
-            traits: record.tendedAt ?? record.lockedAt == nil ? nil : record.traits)
+            lockedUntil: record.lockedUntil?.milliseconds, traits: record.triedAt == nil ? nil : record.traits)
     }
 }
 

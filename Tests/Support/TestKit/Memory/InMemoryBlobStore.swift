@@ -37,6 +37,8 @@ package final class InMemoryBlobStore: BlobStore {
         var refusals = 0
         var unreadable: Set<HoldingKey> = []
         var isUnreadable = false
+        var archived: Set<PackID> = []
+        var refusesDeletion = false
         var reads: [BlobPlace] = []
 
         func blob(_ key: HoldingKey) -> [UInt8]? { places[key].flatMap { files[$0.pack]?.writes[$0.offset] } }
@@ -86,6 +88,7 @@ package final class InMemoryBlobStore: BlobStore {
     }
 
     package func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
+        try requireUnarchived(place.pack)
         if state.withLock({ state in state.isUnreadable || state.unreadable.contains { state.places[$0] == place } }) {
             throw BlobStoreError(.failed, "input/output error")
         }
@@ -97,7 +100,15 @@ package final class InMemoryBlobStore: BlobStore {
         }
     }
 
-    package func size(of pack: PackID) async throws(BlobStoreError) -> Int64? { try present { $0.files[pack]?.size } }
+    package func size(of pack: PackID) async throws(BlobStoreError) -> Int64? {
+        try requireUnarchived(pack)
+        return try present { $0.files[pack]?.size }
+    }
+
+    private func requireUnarchived(_ pack: PackID) throws(BlobStoreError) {
+        guard state.withLock({ $0.archived.contains(pack) }) else { return }
+        throw BlobStoreError(.failed, "the object is archived", isArchived: true)
+    }
 
     package func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool {
         try present { state in
@@ -116,6 +127,7 @@ package final class InMemoryBlobStore: BlobStore {
     }
 
     package func remove(_ packs: [PackID]) async throws(BlobStoreError) {
+        if state.withLock({ $0.refusesDeletion }) { throw BlobStoreError(.absent, "deleting is denied") }
         try present { state in for pack in packs { state.files[pack] = nil } }
     }
 
@@ -217,6 +229,11 @@ extension InMemoryBlobStore {
         copy.state.withLock { $0 = saved }
         return copy
     }
+
+    /// As a bucket's lifecycle rule does.
+    package func setArchived(_ packs: some Sequence<PackID>) { state.withLock { $0.archived = Set(packs) } }
+
+    package func setRefusesDeletion(_ refuses: Bool) { state.withLock { $0.refusesDeletion = refuses } }
 
     package var isAbsent: Bool { state.withLock { $0.isAbsent } }
 

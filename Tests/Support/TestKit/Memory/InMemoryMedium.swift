@@ -8,6 +8,9 @@ package final class InMemoryStorePlace: Sendable {
         package var id: NodeID?
         package var files: [String: [UInt8]] = [:]
         package var isReadOnly = false
+        package var traits = BucketTraits()
+        /// Stands in for a bucket's pass over its locks.
+        package var extendLocks: @Sendable () throws(BlobStoreError) -> Timestamp = { Timestamp(milliseconds: 0) }
         /// Counts how often it was plugged in.
         var mount = 0
     }
@@ -102,6 +105,6 @@ private class InMemoryMedium: StoreMedium, @unchecked Sendable {
 
 private final class InMemoryBucket: InMemoryMedium, BucketMedium, @unchecked Sendable {
     // SAFETY: it adds no state.
-    func traits() -> BucketTraits { BucketTraits() }
-    func extendLocks() -> Int { 0 }
+    func traits() -> BucketTraits { place.content.traits }
+    func extendLocks() throws(BlobStoreError) -> Timestamp { try place.content.extendLocks() }
 }

@@ -100,6 +100,17 @@ struct AddStoreCommand: Command {
         return "\(verb) store \(name) in \(SafeText.line(prepared.store.place))"
     }
 
+    private static func protection(_ prepared: StoreSetup.Prepared) -> String {
+        guard prepared.store.lockFor > .zero else {
+            return "an intruder on this machine could erase the replica; --lock-for prevents that, with Object Lock"
+        }
+        guard prepared.isNew else {
+            return "the running node extends the locks of the objects that are there; "
+                + "`quloud stores` shows until when all are locked"
+        }
+        return "the bucket refused to delete a locked object, so an intruder on this machine cannot erase the replica"
+    }
+
     private func advice(_ prepared: StoreSetup.Prepared, isKnown: Bool, _ configuration: Configuration) -> [String] {
         let store = prepared.store
         var lines: [String] = []
@@ -108,11 +119,7 @@ struct AddStoreCommand: Command {
             let forecast = BucketForecast(
                 storedBytes: prepared.sealedBytes, samplePercent: store.samplePercent, lockFor: store.lockFor)
             lines.append(String(forecast.text.dropLast()))
-            lines.append(
-                store.lockFor > .zero
-                    ? "the bucket refused to delete a locked object, so an intruder on this machine "
-                        + "cannot erase the replica"
-                    : "an intruder on this machine could erase the replica; --lock-for prevents that, with Object Lock")
+            lines.append(Self.protection(prepared))
             lines.append(
                 "write the bucket and its endpoint beside your recovery phrase; `quloud key show` prints the steps")
         }

@@ -77,9 +77,14 @@ extension StoreStatus {
         let sampled =
             "read back \(HumanText.count(bucket.sampledChunks, "chunk")) (\(Wording.bytes(bucket.sampledBytes))) since "
             + "\(time.date(bucket.sampledSince)), of at most \(bucket.samplePercent) % a month"
+        return "\(listed); \(sampled); \(protection(bucket, time))"
+    }
+
+    private func protection(_ bucket: Bucket, _ time: TimeText) -> String {
+        guard survivesBreakIn, let end = bucket.lockedUntil else { return "an intruder here could erase it" }
         let lock = HumanText.duration(.seconds(bucket.lockSeconds))
-        return
-            "\(listed); \(sampled); \(survivesBreakIn ? "locked for at least \(lock)" : "an intruder here could erase it")"
+        return bucket.isLockedAsAsked(time)
+            ? "locked for at least \(lock), until \(time.date(end))" : "locked only until \(time.date(end))"
     }
 
     /// The result of `quloud stores eject`.

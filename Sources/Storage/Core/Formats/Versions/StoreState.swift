@@ -15,6 +15,8 @@ package struct StoreState: Sendable, Equatable {
     package var lossAt: Timestamp?
     /// For a bucket, which only its node can open: identifies the machine that the node runs on.
     package var bucketMachine: Bytes32?
+    /// Objects in its bucket are archived, and cannot be read.
+    package var isArchived = false
 
     package init() {}
 
@@ -23,6 +25,7 @@ package struct StoreState: Sendable, Equatable {
         writer.put(condition.rawValue)
         writer.put(lossAt ?? Timestamp(milliseconds: 0))
         writer.put(bucketMachine ?? Bytes32())
+        if isArchived { writer.put(UInt8(1)) }
         return writer.bytes
     }
 
@@ -33,5 +36,6 @@ package struct StoreState: Sendable, Equatable {
         let (loss, machine) = (try reader.timestamp(), try reader.bytes32())
         lossAt = loss.milliseconds == 0 ? nil : loss
         bucketMachine = machine == Bytes32() ? nil : machine
+        if reader.remaining > 0 { isArchived = try reader.integer(UInt8.self) & 1 == 1 }
     }
 }

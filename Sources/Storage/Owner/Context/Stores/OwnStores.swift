@@ -64,9 +64,9 @@ package struct KnownStore: Sendable {
     package var isOffSite: Bool { store.isOffSite && (store.site.isBucket || isUnplugged) }
 
     /// Whether an intruder on this machine could not erase it.
-    package var survivesBreakIn: Bool {
+    package func survivesBreakIn(at now: Timestamp) -> Bool {
         guard store.site.isBucket else { return !record.sharesDisk && isUnplugged }
-        return store.site.lockSeconds > 0 && record.traits.isLockProven
+        return store.site.lockSeconds > 0 && record.traits.isLockProven && record.lockedUntil ?? now > now
     }
 
     private var isUnplugged: Bool { if case .unplugged = condition { true } else { false } }

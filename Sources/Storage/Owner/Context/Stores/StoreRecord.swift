@@ -21,7 +21,12 @@ package struct StoreRecord: Observation, Equatable {
     package var tendedAt: Timestamp?
     /// When the locks of all objects were last extended.
     package var lockedAt: Timestamp?
+    /// Every object is locked until then; nil if that is not known.
+    package var lockedUntil: Timestamp?
     package var traits = BucketTraits()
+    /// When the traits were found out.
+    package var triedAt: Timestamp?
+    package var failures: [ChoreFailure] = []
     /// What checks have downloaded from a bucket since the current period began.
     package var sample: Sample
 
@@ -61,6 +66,25 @@ package struct StoreRecord: Observation, Equatable {
         traits.expiresOldVersions = flags[2] ? flags[3] : nil
         traits.expiresObjects = flags[4]
         traits.isLockProven = flags[5]
+        // Release 0.4 wrote no more.
+        guard reader.remaining > 0 else {
+            triedAt = tendedAt ?? lockedAt
+            if traits.expiresOldVersions == nil { traits.unknown = [.lifecycle] }
+            return
+        }
+        lockedUntil = try moment()
+        triedAt = try moment()
+        let unknown = try reader.all { (reader) throws(WireError) in try reader.longText() }
+        traits.unknown = unknown.compactMap(BucketTraits.Unknown.init)
+        failures = try reader.all(Self.failure).compactMap(\.self)
+    }
+
+    private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
+        let chore = StoreChore(rawValue: try reader.longText())
+        let problem = try reader.longText()
+        let since = try reader.integer(Int64.self)
+        let count = Int(try reader.integer(UInt32.self))
+        return chore.map { ChoreFailure($0, problem, since: since, count: count) }
     }
 
     package func write(to writer: inout WireWriter) {
@@ -77,5 +101,13 @@ package struct StoreRecord: Observation, Equatable {
             traits.expiresObjects, traits.isLockProven,
         ]
         writer.put(raw: flags.map { UInt8($0 ? 1 : 0) })
+        for moment in [lockedUntil, triedAt] { writer.put(moment ?? Timestamp(milliseconds: 0)) }
+        writer.put(all: traits.unknown) { $1.put(long: $0.rawValue.utf8) }
+        writer.put(all: failures) { failure, writer in
+            writer.put(long: failure.chore.rawValue.utf8)
+            writer.put(long: failure.problem.utf8)
+            writer.put(failure.since)
+            writer.put(failure.count, as: UInt32.self)
+        }
     }
 }

@@ -87,7 +87,8 @@ package struct IfLostRequest: Operation {
             // Peers refuse an intruder's deletions only under a deletion lock.
             let context = try node.owner().context
             let peers = context.settings.guardFor > .zero ? [] : try await context.holdingNodes()
-            return (peers.union(context.stores.all.filter { !$0.survivesBreakIn }.map(\.id)), true)
+            let erasable = context.stores.all.filter { !$0.survivesBreakIn(at: context.time.now) }
+            return (peers.union(erasable.map(\.id)), true)
         case Self.thisSite:
             guard try !node.owner().context.settings.site.isEmpty || !holders.stores.isEmpty else {
                 throw Failure(

@@ -1,0 +1,23 @@
+import QuloudCore
+
+/// A lifecycle rule may move a bucket's objects to a storage class that cannot be read.
+extension HolderContext {
+    /// Reads a byte of a few packs, and throws if one is archived. Their names are random, so the first are a fair sample.
+    package func requireUnarchived() async throws {
+        let some = try await index.packs(.after(nil), limit: 4).map(\.pack)
+        try await look(at: watch.archivedPacks + some)
+    }
+
+    /// Finds out whether the packs that were archived are back, or deleted.
+    package func lookAtArchivedPacks() async throws(BlobStoreError) { try await look(at: watch.archivedPacks) }
+
+    private func look(at packs: [PackID]) async throws(BlobStoreError) {
+        for pack in packs {
+            do { _ = try await blobs.size(of: pack) } catch {
+                if error.isArchived { noting(watch.isArchived(pack, error.description, at: time.now)) }
+                throw error
+            }
+            noting(watch.isUnarchived(pack))
+        }
+    }
+}

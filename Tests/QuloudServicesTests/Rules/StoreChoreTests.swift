@@ -1,0 +1,192 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudOwner
+import QuloudPresentation
+import QuloudTestKit
+import QuloudTestTraits
+import Testing
+
+@testable import QuloudServices
+
+/// Status claims of a bucket only what the node has seen, and work that fails holds up no other.
+@Suite(.virtualTime) struct StoreChoreTests {
+    private final class Bucket {
+        let home: Home
+        let place = InMemoryStorePlace(isBucket: true)
+        let passes = Latest(0)
+        let refusesLocks = Latest(false)
+        private let id: NodeID
+        private let index = InMemoryChunkIndex()
+        private var chores = StoreChores()
+        private var keeper: StoreKeeper?
+
+        init(_ home: Home) async throws {
+            self.home = home
+            let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
+            id = try NodeKeys(secret: secret).id
+            let key = try StoreKeyFile(
+                .init(secret: secret, name: "cloud"), for: await home.node().owner().context.keys)
+            place.change { [id] in
+                ($0.id, $0.files, $0.traits.isLockProven) = (id, [StoreKeyFile.name: key.bytes], true)
+            }
+        }
+
+        /// Starts the node again, with this setting.
+        func open(lockDays: Int) async throws {
+            await close()
+            home.restart()
+            chores = StoreChores()
+            place.change { [time = home.time, passes, refusesLocks] in
+                $0.extendLocks = { () throws(BlobStoreError) in
+                    passes.update { $0 += 1 }
+                    if refusesLocks.value { throw BlobStoreError(.absent, "locking is denied") }
+                    return time.now.advanced(by: Home.day * lockDays * 2)
+                }
+            }
+            let ports = StorePorts { [place] _ in
+                place.medium()
+            } openIndex: { [index] _ in
+                StoreIndex(index, try await index.usage().chunks == 0 ? .new : .whole, complete: {}, close: { _ in })
+            } keepIndexes: { _ in
+            } sharesDisk: { _ in
+                false
+            }
+            var site = StoreSite("s3://backups/nas")
+            site.lockSeconds = Int64(lockDays) * 86_400
+            let context = try await home.node().owner().context
+            keeper = StoreKeeper(context, ports: ports, isDaemon: false, mayWrite: true) { _ in }
+            try await keeper?.configure([OwnStore("cloud", id: id, at: site)])
+            await context.stores.lookAgain.value()
+        }
+
+        func close() async { await keeper?.close() }
+
+        /// What the schedule does each minute.
+        func tend(minutes: Int = 1) async throws {
+            let owner = try await home.node().owner()
+            for _ in 0..<minutes {
+                try await chores.extendLocks(for: owner)
+                try await chores.runDaily(for: owner) { _ in }
+                home.time.live(.seconds(60))
+            }
+        }
+
+        func status() async throws -> StoreStatus { try #require(try await home.node().owner().storeStatuses()?.first) }
+
+        func text() async throws -> String {
+            [try await status()].table(TimeText(now: home.time.now.milliseconds, isUTC: true))
+        }
+
+        func finding(_ name: Finding.Name) async throws -> Finding? {
+            try await home.findings().first { $0.name == name }
+        }
+    }
+
+    private func withBucket(lockDays: Int, _ body: (Home, Bucket) async throws -> Void) async throws {
+        try await Home.with(holders: 0) { home in
+            home.settings.isAlone = true
+            let bucket = try await Bucket(home)
+            try await bucket.open(lockDays: lockDays)
+            try await home.backUp()
+            try await bucket.tend()
+            try await body(home, bucket)
+            await bucket.close()
+        }
+    }
+
+    @Test func aLongerLockIsClaimedOnlyOnceAllObjectsHaveIt() async throws {
+        try await withBucket(lockDays: 7) { _, bucket in
+            #expect(try await bucket.text().contains("locked for at least 7 d"))
+            try await bucket.open(lockDays: 90)
+            #expect(try await bucket.text().contains("locked only until"))
+            #expect(try await bucket.finding(.bucketUnlocked)?.severity == .note)
+            try await bucket.tend(minutes: 5)
+            #expect(try await bucket.text().contains("locked for at least 90 d") && bucket.passes.value == 2)
+            #expect(try await bucket.finding(.bucketUnlocked) == nil)
+        }
+    }
+
+    @Test(arguments: [0, 7]) func objectsFromATimeWithAShorterLockAreNotOverlooked(days: Int) async throws {
+        try await withBucket(lockDays: 90) { _, bucket in
+            try await bucket.open(lockDays: days)
+            try await bucket.open(lockDays: 90)
+            #expect(try await !bucket.text().contains("at least 90 d"))
+            #expect(try await bucket.status().survivesBreakIn == (days > 0))
+            try await bucket.tend()
+            #expect(try await bucket.text().contains("locked for at least 90 d"))
+        }
+    }
+
+    @Test func locksThatCannotBeExtendedAreReportedAndHoldUpNoListing() async throws {
+        try await withBucket(lockDays: 1) { home, bucket in
+            bucket.refusesLocks.set(true)
+            home.time.live(Home.day * 3)
+            let before = home.time.now.milliseconds
+            try await bucket.tend(minutes: 120)
+            #expect(bucket.passes.value == 1 + 6)
+            #expect(try await bucket.status().listedAt ?? 0 >= before)
+            #expect(try await bucket.finding(.bucketUnlocked)?.text.contains("locking is denied") == true)
+            #expect(try await home.perform(IfLostRequest(IfLostRequest.breakIn)).shortfall != nil)
+
+            bucket.refusesLocks.set(false)
+            try await bucket.tend(minutes: 10)
+            #expect(try await bucket.status().survivesBreakIn)
+            #expect(try await bucket.finding(.bucketUnlocked) == nil)
+        }
+    }
+
+    @Test func aBucketWithoutObjectLockIsNotSentLocks() async throws {
+        try await withBucket(lockDays: 0) { _, bucket in
+            bucket.place.change { $0.traits.isLockProven = false }
+            bucket.home.time.live(Home.day)
+            try await bucket.tend()
+            try await bucket.open(lockDays: 30)
+            try await bucket.tend()
+            #expect(try await bucket.finding(.bucketUnlocked)?.severity == .attention && bucket.passes.value == 0)
+        }
+    }
+
+    @Test func aRefusedDeletionStaysReportedUntilThePackIsGone() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            home.tree.write("/home/film", testBytes(2_000_000))
+            try await home.backUp()
+            home.tree.write("/home/film", testBytes(2_000_000, seed: 2))
+            try await home.backUp()
+            try await home.perform(PruneRequest())
+            bucket.place.blobs.setRefusesDeletion(true)
+            bucket.place.change { $0.traits.expiresObjects = true }
+            home.time.live(Home.day * 40)
+            _ = try await home.node().owner().release(isRoutine: true)
+            home.time.live(Home.day * 8)
+            try await bucket.tend(minutes: 20)
+            #expect(try await bucket.finding(.bucketRules)?.severity == .attention)
+            try await bucket.open(lockDays: 0)
+            let finding = try #require(try await bucket.finding(.ownStoreFailed))
+            #expect(finding.severity == .attention && finding.text.contains("deleting is denied"))
+
+            let used = bucket.place.blobs.usedBytes
+            bucket.place.blobs.setRefusesDeletion(false)
+            try await bucket.tend()
+            #expect(try await bucket.finding(.ownStoreFailed) == nil && bucket.place.blobs.usedBytes < used)
+        }
+    }
+
+    @Test func archivedObjectsAreFoundWithoutADownload() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            bucket.place.blobs.setArchived(try await bucket.place.blobs.packs(after: nil, limit: .max))
+            home.time.live(Home.day)
+            try await bucket.tend(minutes: 20)
+            #expect(try await home.alarms().contains { $0.name == .ownStoreFailed && $0.text.contains("archived") })
+        }
+    }
+
+    @Test func aRecordOfRelease04ClaimsNoLock() throws {
+        var record = StoreRecord(addedAt: Timestamp(seconds: 1))
+        (record.lockedAt, record.lockedUntil) = (Timestamp(seconds: 2), Timestamp(seconds: 3))
+        var writer = WireWriter()
+        record.write(to: &writer)
+        var reader = WireReader(Array(writer.bytes.prefix(118)))
+        let old = try StoreRecord(from: &reader)
+        #expect(old.lockedAt == record.lockedAt && old.lockedUntil == nil && old.traits.unknown == [.lifecycle])
+    }
+}
