@@ -1,15 +1,18 @@
 """The guards know a place under each of its names, and protect root's files together with their folder."""
 
+import json
 import os
 import stat
 import struct
 
 from disks import Disk
+from openapi import Client as Browser
 from own_stores import new_machine
 from restore_helper import ADA, Client, attributes, state
 from story import expect
 
 AS_NODE = "setpriv --reuid=quloud --regid=quloud --init-groups"
+TOKEN = "t" * 40
 HOMES = """
     systemd-sysusers --inline 'u bob 1001 - /home/bob' 'u cy 1002 - /home/cy'
     install -d -o bob /mnt/homes /mnt/homes/bob /mnt/homes/bob/.ssh /mnt/keys
@@ -40,7 +43,7 @@ def story(internet):
 
     def through_helper(arguments, status):
         """As the web UI does it: the node restores, and asks the helper."""
-        return nas.sudo(f"{AS_NODE} quloud restore latest --to / --overwrite --undoable --owners names {arguments}", status)
+        return nas.sudo(f"{AS_NODE} env -C / quloud restore latest --to / --overwrite --undoable --owners names {arguments}", status)
 
     def preview():
         return through_helper("--delete --dry-run --json", 0).objects[-1]
@@ -116,6 +119,25 @@ def story(internet):
             told.says("1 item of a user whom the snapshot does not name would belong to dan")
             told.says("1 item of user gone would belong to fay")
 
+    def the_nodes_own_folders_are_known_through_a_bind_mount():
+        """As in a container that also sees the folder with its volumes."""
+        shell("""install -d -o ada /mnt/volumes /mnt/volumes/config /mnt/volumes/data
+            install -o quloud /etc/hosts /mnt/volumes/config/node.toml""")
+        planted = nas.json("quloud backup /mnt/volumes")[-1]["snapshot"]
+        nas.stop()
+        shell("mount --bind /etc/quloud /mnt/volumes/config; mount --bind /var/lib/quloud /mnt/volumes/data")
+        nas.write("/etc/quloud/token", TOKEN)
+        shell("chown quloud /etc/quloud/token")
+        nas.sudo("quloud config set page.token_file /etc/quloud/token")
+        nas.start()
+        nas.sudo("quloud backup /mnt/volumes")
+        listed = nas.sudo("quloud ls latest --recursive").output
+        expect("node.toml" in listed and "owner.key" not in listed, f"the keys are not backed up: {listed}")
+        body = json.dumps({"snapshot": planted, "path": "/mnt/volumes", "target": "/"})
+        answer = Browser(nas).send("POST", "/api/v1/restore", TOKEN, body, {"Content-Type": "application/json"})
+        expect(b"belongs to the node" in answer.body, f"the configuration is not restored: {answer.body}")
+        shell("umount /mnt/volumes/*")
+
     def an_export_leaves_another_nodes_data_directory_alone():
         for disk, options in ("owner", "--config /tmp/owner.toml"), ("holder", "--no-owner --config /media/holder/quloud/node.toml"):
             nas.sudo(f"quloud init --data-dir /media/{disk}/quloud {options}")
@@ -142,5 +164,6 @@ def story(internet):
     yield a_new_disk_takes_its_owner_and_files
     yield no_default_acl_lets_the_node_delete_later_files
     yield the_preview_says_who_gets_a_former_users_file
+    yield the_nodes_own_folders_are_known_through_a_bind_mount
     yield an_export_leaves_another_nodes_data_directory_alone
     yield commands_that_the_service_wrote_run_as_the_service

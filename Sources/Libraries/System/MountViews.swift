@@ -57,6 +57,9 @@ package struct MountViews: Sendable {
         }
     }
 
+    /// Where else all of the place can be reached.
+    package func otherNames(of path: [UInt8]) -> [[UInt8]] { views(of: path).filter(\.part.isEmpty).map(\.path) }
+
     /// Of mounts on one folder, the last is on top.
     private func position(holding path: [UInt8]) -> Int? {
         let holding = mounts.indices.filter { Self.folder(mounts[$0].folder, contains: path) }

@@ -70,13 +70,15 @@ struct BrowserEdit {
     /// A backup of the data directory would hand out the keys without the password.
     private func requireUsable(_ folders: [String]) throws(Failure) {
         let own = MachineFolders.resolve(Array(directory.path.utf8))
+        let names = [own] + MountViews().otherNames(of: own)
         for path in folders {
             guard FileAccess.exists(path) else {
                 throw Failure(
                     .notFound, "\(path) does not exist, or is not accessible",
                     hint: "check the path, or mount its disk first")
             }
-            guard !MachineFolders.resolve(Array(path.utf8)).isAt(orBelow: own) else {
+            let folder = MachineFolders.resolve(Array(path.utf8))
+            guard !names.contains(where: folder.isAt(orBelow:)) else {
                 throw Failure(
                     .usage, "\(path) belongs to the node, and cannot be backed up",
                     hint: "the recovery phrase brings the node's own data back")

@@ -159,7 +159,10 @@ struct OwnerComponent: Component {
         folders.excludes = configuration.owner.excludes
         folders.home = HomeFolder(ConfigurationPaths.current(environment: Environment.all()).home)
         folders.host = configuration.node.shownName
-        folders.mounts = { MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder) }
+        folders.mounts = { [own = folders.own] in
+            let snapshots = MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder)
+            return snapshots + own.flatMap(MountViews().otherNames)
+        }
         return folders
     }
 }

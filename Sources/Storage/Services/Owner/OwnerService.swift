@@ -31,7 +31,7 @@ package struct OwnerService: Sendable {
     package struct OwnFolders: Sendable {
         /// Directories that a backup never reads: this node's own data.
         package var own: [SystemPath] = []
-        /// Where snapshots are mounted now: they are no files of this machine.
+        /// Where snapshots, or those directories, are mounted now.
         package var mounts: @Sendable () -> [SystemPath] = { [] }
         /// Patterns of the configuration.
         package var excludes: [String] = []
