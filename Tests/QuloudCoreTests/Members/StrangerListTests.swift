@@ -48,6 +48,51 @@ import Testing
         #expect(try door.join(8, seat: 1))
     }
 
+    @Test func aSeatKeepsOneQuotaThroughItsRecoveries() throws {
+        var door = Door()
+        for node: UInt64 in [1, 2, 3, 2] { try door.join(node, seat: 1) }
+        try door.join(4)
+        let group = [1, 2, 3].map(NodeID.numbered).sorted()
+        for id in group { #expect(door.list.quotaGroup(of: id, members: []) == group) }
+        #expect(door.list.quotaGroup(of: .numbered(4), members: []) == [.numbered(4)])
+        #expect(door.list.quotaGroup(of: .numbered(5), members: []).isEmpty)
+    }
+
+    @Test func aNewQuotaCostsAJoin() throws {
+        var door = Door()
+        door.policy.strangersMax = 1
+        for node in 1...UInt64(StrangerList.idsMax) {
+            door.now = door.now.advanced(by: .seconds(3600))
+            try door.join(node, seat: 1)
+        }
+        #expect(try !door.join(99, seat: 1, bits: nil))
+        #expect(try door.join(99, seat: 1))
+        #expect(door.list.logins(members: []).map(\.pass) == [Self.pass(99)])
+        #expect(door.list.quotaGroup(of: .numbered(99), members: []) == [.numbered(99)])
+    }
+
+    @Test func aMembersAliasesShareAQuotaThatDoesNotNameIt() throws {
+        var door = Door()
+        for alias: UInt64 in [11, 12] { try door.list.enrol(Self.pass(alias), of: .numbered(1), at: door.now) }
+        let group = door.list.quotaGroup(of: .numbered(12), members: [.numbered(1)])
+        #expect(Set(group) == [.numbered(11), .numbered(12)])
+        #expect(door.list.quotaGroup(of: .numbered(1), members: [.numbered(1)]).isEmpty)
+    }
+
+    @Test func aRecoveredHostExpelsAgainAndTakesNewJoins() throws {
+        var lost = Door()
+        try lost.join(1)
+        lost.list.remove(.numbered(1), isExpelled: true)
+        var door = Door()
+        for node: UInt64 in 1...2 { try door.join(node) }
+        try door.list.enrol(Self.pass(11), of: .numbered(1), at: door.now)
+        #expect(door.list.resume(expelling: lost.list.expelled) == [.numbered(11)])
+        #expect(door.list.logins(members: []).map(\.pass) == [Self.pass(2)])
+        #expect(throws: StrangerRefusal.expelled) { try door.join(3, seat: 1) }
+        door.policy.joinsPerHour = 1
+        #expect(try door.join(4))
+    }
+
     @Test func theExpelledReturnNeitherByNodeNorByPhrase() throws {
         var door = Door()
         try door.join(1)

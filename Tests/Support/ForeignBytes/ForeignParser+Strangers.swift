@@ -10,6 +10,7 @@ extension ForeignParser {
         return [
             try StrangerRequest.joining([1], as: keys, seat: ForeignKeys.requestHash, .none),
             try StrangerRequest.enrolling(keys, of: keys.id), StrangerRequest.checking(seat: ForeignKeys.requestHash),
+            StrangerRequest.askingQuota(of: keys.id),
         ]
     } parse: { bytes in
         _ = try StrangerRequest(verifying: bytes, in: [1])

@@ -40,6 +40,10 @@ struct StrangerLine: Sendable {
         }
     }
 
+    func quotaGroup(of node: NodeID) async throws -> [NodeID] {
+        try StrangerAnswer(encoded: try await ask(StrangerRequest.askingQuota(of: node))).admission()
+    }
+
     func close() async { await connection.close() }
 }
 

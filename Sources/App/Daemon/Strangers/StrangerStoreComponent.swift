@@ -69,7 +69,7 @@ struct StrangerStoreComponent: Component {
                 keys: alias.keys, index: index, heads: heads, blobs: blobs, fabric: network.strangers.holder.slot,
                 time: time, entropy: SystemEntropy(), settings: store.settings(friendsBytes: used),
                 isOwn: { await own.contains($0) }, limits: network.limitsWithoutLinks, departure: departure,
-                note: environment.logger.noting)
+                quotaGroups: QuotaGroups(lookup: quotaGroup), note: environment.logger.noting)
         }
     }
 
@@ -89,6 +89,11 @@ struct StrangerStoreComponent: Component {
             context.liveSettings.set(
                 StrangerStore(environment.configuration.value).settings(friendsBytes: await friendsBytes()))
         }
+    }
+
+    @Sendable private func quotaGroup(of node: NodeID) async throws -> [NodeID] {
+        guard let line = network.strangers.line.value else { throw OpenNetwork.unconnected }
+        return try await line.quotaGroup(of: node)
     }
 
     private func friendsBytes() async -> Int64 {

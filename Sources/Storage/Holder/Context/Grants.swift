@@ -73,9 +73,11 @@ extension HolderContext {
 
     /// What a member may still fill of it; below zero when it has more than it may.
     func grantLeft(to member: NodeID, _ usage: [[UInt8]: MemberUsage]) -> Int64 {
+        let tags = quotaTags(of: member)
+        // Far enough below zero to leave no reserve for small chunks.
+        guard !tags.isEmpty else { return .min / 2 }
         guard let grant = grant(of: member) else { return .max / 2 }
-        let used = usage[keys.memberTag(member)] ?? MemberUsage()
-        return grant - used.storedBytes - settings.overhead(of: used.chunks)
+        return tags.compactMap { usage[$0] }.reduce(grant) { $0 - $1.storedBytes - settings.overhead(of: $1.chunks) }
     }
 
     /// What a member is to move away, and by when; nil when everything may stay.

@@ -23,6 +23,7 @@ package final class HolderContext: Sendable {
     let reading: RateLimit
     package let departure: Departure
     package let grants: Grants
+    let quotaGroups: QuotaGroups
     package let absences: Absences
     /// When this process began to listen, by the clock that only goes forward.
     package let startedAt: Duration
@@ -46,7 +47,8 @@ package final class HolderContext: Sendable {
         time: any TimeSource, entropy: any Entropy, settings: HolderSettings,
         isOwn: @escaping @Sendable (MailboxID) async -> Bool,
         limits: LinkLimits? = nil, departure: Departure = Departure(), grants: Grants = Grants(),
-        absences: Absences = Absences(), witnessing: (any WitnessStore)? = nil,
+        quotaGroups: QuotaGroups = QuotaGroups(), absences: Absences = Absences(),
+        witnessing: (any WitnessStore)? = nil,
         requestHandlers: @escaping @Sendable () -> [QuestionKind: RequestHandler] = { [:] },
         router: RequestRouter? = nil,
         note: @escaping @Sendable (Note) -> Void
@@ -68,6 +70,7 @@ package final class HolderContext: Sendable {
         reading = RateLimit(time) { [liveSettings] in liveSettings.value.auditRate.map { Double($0) } }
         self.departure = departure
         self.grants = grants
+        self.quotaGroups = quotaGroups
         self.absences = absences
         startedAt = time.uptime
         lanes = LaneTimer(time)

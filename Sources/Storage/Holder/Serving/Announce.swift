@@ -17,7 +17,10 @@ struct Announce: Sendable {
         // Whatever the time by the other's clock is: that it differs is what the answer tells.
         try request.context.checkAddressee(context.keys.id, question: question)
         let missedAfter = try request.missedAfter
-        if let sender = question.sender { context.lanes.heard(sender) }
+        if let sender = question.sender {
+            context.lanes.heard(sender)
+            context.quotaGroups.heard(from: sender)
+        }
         // A question that somebody repeats later must not pass for a sign of life. That it cannot be written down is no reason to stay silent.
         if let sender = question.sender, sender != context.keys.id,
             (try? context.router.requireFresh(request.context, in: question)) != nil

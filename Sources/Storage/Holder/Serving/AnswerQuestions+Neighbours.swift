@@ -19,9 +19,9 @@ extension AnswerQuestions {
         switch wanted.action {
         case .locate: answers = found.map(standing)
         case .renew(let lease, let guardFor):
-            let member = question.sender.map(context.keys.memberTag)
+            let renewer = try await context.renewer(question.sender)
             answers = try await context.changes.changing(Set(found.compactMap(\.?.key))) {
-                try await change(found, by: .renew(lease: lease, guardFor: guardFor), for: member)
+                try await change(found, by: .renew(lease: lease, guardFor: guardFor), for: renewer)
             }
             context.members.leasesChanged()
         }

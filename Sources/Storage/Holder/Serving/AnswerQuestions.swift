@@ -137,8 +137,9 @@ package struct AnswerQuestions: Sendable {
         let proved = try await claims(request, proofs, by: \.ownershipKey).map(\.?.holding)
         // An owner never repeats a release that was refused.
         if mayLackRows, kind != .renewRequest, proved.contains(nil) { return nil }
+        let renewer = kind == .renewRequest ? try await context.renewer(question.sender) : nil
         let answers = try await context.changes.changing(Set(proved.compactMap(\.?.key))) {
-            try await change(proved, by: request.terms, for: question.sender.map(context.keys.memberTag))
+            try await change(proved, by: request.terms, for: renewer)
         }
         if kind == .renewRequest { context.members.leasesChanged() }
         // An unlocked member waits for this space.
@@ -151,10 +152,11 @@ package struct AnswerQuestions: Sendable {
 
     /// - Parameters:
     ///   - proved: for each chunk of the request, the holding whose proof holds.
-    ///   - member: who asks. What it renews is kept for it from then on: its owner may have come back on another machine.
+    ///   - renewer: who asks, if this is a renewal.
     func change(
-        _ proved: [Holding?], by terms: OwnershipRequest.Terms, for member: [UInt8]?
+        _ proved: [Holding?], by terms: OwnershipRequest.Terms, for renewer: Renewer?
     ) async throws -> [StandingAnswer] {
+        var renewer = renewer
         let holdings = try await context.current(proved.compactMap(\.self))
         // One moment for all, so that they stand alike and share a row.
         let now = context.time.now
@@ -168,7 +170,7 @@ package struct AnswerQuestions: Sendable {
             }
             switch apply(terms, to: current, askedBack, now) {
             case .becomes(var wanted):
-                if case .renew = terms, let member { wanted.memberTag = member }
+                renewer?.takeOver(&wanted)
                 if wanted != current { changed.append(wanted) }
                 if current.state == .stored, wanted.state != .stored { askedBack.note(gone: current) }
                 answers.append(.done(Standing(of: wanted)))

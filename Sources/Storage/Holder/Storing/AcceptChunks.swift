@@ -53,10 +53,11 @@ package struct AcceptChunks: Sendable {
         let candidates = verified(deliveries, dropping: &batch.done)
         let dropped = batch.done
         do {
+            try await context.quotaGroups.learn(Set(candidates.map(\.member)), time: context.time)
             let toFetch = try await choose(candidates, at: address, into: &batch)
             await fetch(toFetch, into: &batch)
         } catch {
-            // The index or the disk does not answer: the tickets come again, here or elsewhere.
+            // The index, the disk or the host does not answer: the tickets come again, here or elsewhere.
             context.note(
                 Note(.chunksRefused, "cannot accept \(Wording.count(candidates.count, "chunk")) from members: \(error)")
             )
@@ -113,8 +114,8 @@ package struct AcceptChunks: Sendable {
             let held = all.first { $0.key == candidate.key }
             let others = all.filter { $0.key != candidate.key }
             var facts = try await facts(candidate, at: address, held: held, others: others.count, free: free)
-            let tag = context.keys.memberTag(candidate.member)
-            facts.memberClaims = others.count { $0.memberTag == tag }
+            let tags = context.quotaTags(of: candidate.member)
+            facts.memberClaims = others.count { $0.memberTag.map(tags.contains) == true }
             facts.grantLeft =
                 context.grantLeft(to: candidate.member, usage) - promised[candidate.member, default: 0]
                 - batch.promised[candidate.member, default: 0]
@@ -123,7 +124,7 @@ package struct AcceptChunks: Sendable {
             certain.freeBytes += promised.values.reduce(0, +)
             certain.grantLeft += promised[candidate.member, default: 0]
             if balance != nil, fetchedFor[candidate.key] == nil {
-                let freed = try await context.makeRoom(for: candidate.request, of: tag, certain)
+                let freed = try await context.makeRoom(for: candidate.request, of: tags, certain)
                 facts.add(freed)
                 certain.add(freed)
                 free = facts.freeBytes

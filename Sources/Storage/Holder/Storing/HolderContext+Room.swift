@@ -12,7 +12,8 @@ extension HolderContext {
         guard let balance = try await balance() else { return (0, 0) }
         let room = max(0, try await addingReclaimable(to: balance, of: nil))
         guard let member else { return (room, room) }
-        let left = try await addingReclaimable(to: grantLeft(to: member, usage), of: keys.memberTag(member))
+        var left = grantLeft(to: member, usage)
+        for tag in quotaTags(of: member) { left = try await addingReclaimable(to: left, of: tag) }
         return (room, max(0, min(room, left)))
     }
 
@@ -24,12 +25,14 @@ extension HolderContext {
     /// Deletes expired chunks if only space keeps a request from being accepted. A member's quota is made up from its
     /// own expired chunks, and a member beyond its quota displaces nobody.
     func makeRoom(
-        for request: StoreRequest, of member: [UInt8], _ facts: TicketRule.Facts
+        for request: StoreRequest, of tags: [[UInt8]], _ facts: TicketRule.Facts
     ) async throws -> FreedSpace {
         var (freed, facts) = (FreedSpace(), facts)
         guard case .leave(let reason) = TicketRule.decide(request, facts), reason.isOfSpace else { return freed }
         let leases = ExpireLeases(self)
-        freed.own = try await leases.reclaim(TicketRule.quotaShortfall(for: request, facts), of: member)
+        for tag in tags where freed.own == 0 {
+            freed.own = try await leases.reclaim(TicketRule.quotaShortfall(for: request, facts), of: tag)
+        }
         facts.add(freed)
         guard TicketRule.quotaShortfall(for: request, facts) <= 0 else { return freed }
         freed.other = try await leases.reclaim(TicketRule.spaceShortfall(for: request, facts), of: nil)

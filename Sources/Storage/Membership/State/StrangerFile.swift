@@ -32,6 +32,11 @@ private struct StoredStrangers: Codable {
     let strangers: [Stranger]
     let aliases: [Alias]
     let expelled: [String]
+    // Format 4 has none of the following.
+    let formerIDs: [String: [String]]?
+    /// When strangers joined, and when each node changed its seat, login or alias.
+    let joinsAt: [Int64]?
+    let changesAt: [String: [Int64]]?
 
     init(_ list: StrangerList) {
         strangers = list.strangers.map {
@@ -43,6 +48,12 @@ private struct StoredStrangers: Codable {
             Alias(of: $0.key.description, node: $0.value.node.description, login: $0.value.login.hex)
         }
         expelled = list.expelled.map(\.hex).sorted()
+        formerIDs = Dictionary(
+            uniqueKeysWithValues: list.formerIDs.map { ($0.key.description, $0.value.sorted().map(\.description)) })
+        joinsAt = list.changes[nil]?.map(\.milliseconds)
+        var changes: [String: [Int64]] = [:]
+        for case (let node?, let times) in list.changes { changes[node.description] = times.map(\.milliseconds) }
+        changesAt = changes
     }
 
     func list() throws -> StrangerList {
@@ -60,6 +71,15 @@ private struct StoredStrangers: Codable {
             passes[NodeID(try key(alias.of))] = StrangerPass(
                 node: NodeID(try key(alias.node)), login: try key(alias.login))
         }
-        return StrangerList(strangers: seated, aliases: passes, expelled: Set(try expelled.map(key)))
+        var former: [NodeID: Set<NodeID>] = [:]
+        for (node, ids) in formerIDs ?? [:] { former[NodeID(try key(node))] = Set(try ids.map { NodeID(try key($0)) }) }
+        var changes: [NodeID?: [Timestamp]] = [:]
+        changes[nil] = joinsAt?.map(Timestamp.init(milliseconds:))
+        for (node, times) in changesAt ?? [:] {
+            changes[NodeID(try key(node))] = times.map(Timestamp.init(milliseconds:))
+        }
+        return StrangerList(
+            strangers: seated, aliases: passes, expelled: Set(try expelled.map(key)), formerIDs: former,
+            changes: changes)
     }
 }

@@ -13,6 +13,8 @@ package actor StrangerDesk {
     /// The current one last. Work that began just before a change still counts.
     private var challenges: [(value: Bytes32, since: Duration)] = []
     private let isStale = Latest(false)
+    /// The ids that the broker has had since their pending data was last deleted.
+    private var admitted: Set<NodeID> = []
 
     private static let challengeLife: Duration = .seconds(1200)
     /// A reload checks every member's login again, so joins share one.
@@ -39,13 +41,20 @@ package actor StrangerDesk {
         if !list.strangers.isEmpty { try? context.state.strangers.write(list) }
     }
 
-    package func reload() async throws { try await broker.admit(list.logins(members: members)) }
+    /// What a login has left in the queues goes with it, or each new id would add to the room that one seat takes.
+    package func reload() async throws {
+        let logins = list.logins(members: members)
+        admitted.formUnion(logins.map(\.pass.node))
+        try await broker.admit(logins)
+        for id in admitted.subtracting(list.logins(members: members).map(\.pass.node)) {
+            try await broker.purge(id)
+            admitted.remove(id)
+        }
+    }
 
     package func expel(_ node: NodeID) async throws {
-        let alias = list.aliases[node]?.node
         try change { $0.remove(node, isExpelled: true) }
         try await reload()
-        for id in [node, alias].compactMap(\.self) { try await broker.purge(id) }
     }
 
     /// - Parameter sender: nil for a visitor.
@@ -83,6 +92,10 @@ package actor StrangerDesk {
             if try next.note(sender, seat: seat, at: now) { try context.state.strangers.write(next) }
             list = next
             return .admitted(holders: list.holders(for: sender, members: members))
+        case .quota(let node):
+            let isHolder = list.aliases.contains { $0.key == sender || $0.value.node == sender }
+            guard isHolder else { throw MessageError.foreign }
+            return .admitted(holders: list.quotaGroup(of: node, members: members))
         }
     }
 

@@ -63,6 +63,7 @@ package enum MessageKind: UInt8, Sendable {
     case strangerAlias = 71
     case strangerCheck = 72
     case strangerAnswer = 73
+    case strangerQuota = 74
 
     package static let version: UInt8 = 1
     package static let prefixCount = 4

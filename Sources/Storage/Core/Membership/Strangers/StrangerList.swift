@@ -40,40 +40,60 @@ package struct StrangerList: Sendable, Equatable {
     /// Seats and node ids.
     package private(set) var expelled: Set<Bytes32>
 
+    /// The ids under which a stranger or member has stored before. Their data still counts against its quotas.
+    package private(set) var formerIDs: [NodeID: Set<NodeID>]
+    /// Of the last hour, by the stranger or member; nil for a new stranger.
+    package private(set) var changes: [NodeID?: [Timestamp]]
+
     /// Each change of a login reloads the broker.
     private static let changesPerHour = 6
-    /// Of the last hour, by the stranger or member; nil for a new stranger.
-    private var changes: [NodeID?: [Timestamp]] = [:]
+    /// How many ids one seat can have in its life.
+    package static let idsMax = 32
 
-    package init(strangers: [Stranger] = [], aliases: [NodeID: StrangerPass] = [:], expelled: Set<Bytes32> = []) {
+    package init(
+        strangers: [Stranger] = [], aliases: [NodeID: StrangerPass] = [:], expelled: Set<Bytes32> = [],
+        formerIDs: [NodeID: Set<NodeID>] = [:], changes: [NodeID?: [Timestamp]] = [:]
+    ) {
         self.strangers = strangers
         self.aliases = aliases
         self.expelled = expelled
+        self.formerIDs = formerIDs
+        self.changes = changes
     }
 
-    /// Whoever has a seat gets it back, even if the door is closed or the network is full.
+    /// Whoever has a seat gets it back, even if the door is closed or the network is full. A seat that has used up its
+    /// ids joins as a new stranger does, because that is the price of a new quota.
     /// - Returns: false if only the proof of work is missing.
     package mutating func join(
         _ pass: StrangerPass, seat secret: Bytes32, workBits: Int?, by policy: DoorPolicy, at now: Timestamp
     ) throws(StrangerRefusal) -> Bool {
         let seat = SHA256.hash(secret.bytes)
         guard expelled.isDisjoint(with: [seat, pass.node.value]) else { throw .expelled }
-        if let index = strangers.firstIndex(where: { $0.seat == seat }) ?? index(of: pass.node) {
-            try replace(index, with: pass, at: now)
+        let known = strangers.first { $0.seat == seat } ?? strangers.first { $0.pass.node == pass.node }
+        if let known, ids(of: known.pass.node).union(ids(of: pass.node)).count <= Self.idsMax {
+            try replace(known, with: pass, at: now)
             return true
         }
         guard policy.isOpen else { throw .closed }
-        guard strangers.count < policy.strangersMax else { throw .full }
+        guard known != nil || strangers.count < policy.strangersMax else { throw .full }
         guard recent(of: nil, at: now).count < policy.joinsPerHour else { throw .busy }
         guard let workBits, workBits >= policy.workBits else { return false }
         changes[nil] = recent(of: nil, at: now) + [now]
+        for node in [known?.pass.node, pass.node].compactMap(\.self) { remove(node, isExpelled: false) }
         strangers.append(Stranger(seat: seat, pass: pass, joined: now, seen: now))
         return true
     }
 
     package mutating func enrol(_ alias: StrangerPass, of node: NodeID, at now: Timestamp) throws(StrangerRefusal) {
         guard aliases[node] != alias else { return }
-        changes[node] = try counted(for: node, at: now)
+        let count = try counted(for: node, at: now)
+        // Only a member's alias stores anything.
+        if let old = aliases[node]?.node, !contains(node) {
+            let former = formerIDs[node, default: []].union([old]).subtracting([alias.node])
+            guard former.count < Self.idsMax else { throw .busy }
+            formerIDs[node] = former
+        }
+        changes[node] = count
         aliases[node] = alias
     }
 
@@ -95,7 +115,31 @@ package struct StrangerList: Sendable, Equatable {
         let stranger = strangers.remove(at: index)
         aliases[node] = nil
         changes[node] = nil
+        formerIDs[node] = nil
         if isExpelled { expelled.formUnion([stranger.seat, node.value]) }
+    }
+
+    /// Ends a recovery of the host: those whom the lost one had expelled go again, and the others' return uses up no
+    /// joins.
+    /// - Parameter earlier: seats and node ids.
+    /// - Returns: the aliases of those who went.
+    package mutating func resume(expelling earlier: Set<Bytes32>) -> [NodeID] {
+        let returned = strangers.filter { !earlier.isDisjoint(with: [$0.seat, $0.pass.node.value]) }.map(\.pass.node)
+        let holders = returned.compactMap { aliases[$0]?.node }
+        for node in returned { remove(node, isExpelled: true) }
+        expelled.formUnion(earlier)
+        changes[nil] = nil
+        return holders
+    }
+
+    /// The ids whose data counts against one quota with this one's, itself included. Empty for an id that may store
+    /// nothing.
+    package func quotaGroup(of id: NodeID, members: Set<NodeID>) -> [NodeID] {
+        var owners = strangers.map { (node: $0.pass.node, current: $0.pass.node) }
+        owners += members.sorted().compactMap { node in aliases[node].map { (node: node, current: $0.node) } }
+        let owner = owners.first { $0.current == id } ?? owners.first { formerIDs[$0.node]?.contains(id) == true }
+        guard let owner else { return [] }
+        return formerIDs[owner.node, default: []].union([owner.current]).sorted()
     }
 
     package func contains(_ node: NodeID) -> Bool { index(of: node) != nil }
@@ -122,12 +166,16 @@ package struct StrangerList: Sendable, Equatable {
 
     private func index(of node: NodeID) -> Int? { strangers.firstIndex { $0.pass.node == node } }
 
-    private mutating func replace(_ index: Int, with pass: StrangerPass, at now: Timestamp) throws(StrangerRefusal) {
-        var stranger = strangers[index]
+    private func ids(of node: NodeID) -> Set<NodeID> { formerIDs[node, default: []].union([node]) }
+
+    private mutating func replace(_ old: Stranger, with pass: StrangerPass, at now: Timestamp) throws(StrangerRefusal) {
+        var stranger = old
         guard stranger.pass != pass else { return }
         let count = try counted(for: stranger.pass.node, at: now)
+        let former = ids(of: stranger.pass.node).union(ids(of: pass.node)).subtracting([pass.node])
         for node in [stranger.pass.node, pass.node] { remove(node, isExpelled: false) }
         changes[pass.node] = count
+        formerIDs[pass.node] = former
         stranger.pass = pass
         stranger.seen = now
         strangers.append(stranger)

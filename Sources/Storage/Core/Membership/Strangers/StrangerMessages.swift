@@ -18,6 +18,8 @@ package enum StrangerRequest: Sendable, Equatable {
     case alias(StrangerPass, of: NodeID)
     /// Asks for the holders. A seat replaces the one that the host has.
     case check(seat: Bytes32?)
+    /// A holder asks which ids share one quota with this one.
+    case quota(of: NodeID)
 
     private static let domain = Array("quloud/v1/stranger".utf8)
 
@@ -42,6 +44,8 @@ package enum StrangerRequest: Sendable, Equatable {
         WireWriter(.strangerCheck).bytes + (seat ?? Bytes32()).bytes
     }
 
+    package static func askingQuota(of node: NodeID) -> [UInt8] { WireWriter(.strangerQuota).bytes + node.value.bytes }
+
     package static func isAlias(_ bytes: [UInt8]) -> Bool { bytes.starts(with: WireWriter(.strangerAlias).bytes) }
 
     package init(verifying bytes: [UInt8], in network: [UInt8]) throws(MessageError) {
@@ -50,6 +54,10 @@ package enum StrangerRequest: Sendable, Equatable {
                 let seat = try reader.bytes32()
                 try reader.finish()
                 self = .check(seat: seat == Bytes32() ? nil : seat)
+            } else if var reader = try? WireReader(bytes, expecting: .strangerQuota) {
+                let node: NodeID = try reader.id()
+                try reader.finish()
+                self = .quota(of: node)
             } else if var reader = try? WireReader(bytes, expecting: .strangerAlias) {
                 let node: NodeID = try reader.id()
                 self = .alias(try Self.pass(&reader, ending: bytes), of: node)
@@ -93,7 +101,7 @@ package enum StrangerRequest: Sendable, Equatable {
 }
 
 package enum StrangerAnswer: Sendable, Equatable {
-    /// Only a check gets holders.
+    /// A check gets the holders, and a question about a quota the ids that share it.
     case admitted(holders: [NodeID])
     case work(bits: Int, challenge: Bytes32)
     case refused(StrangerRefusal)
