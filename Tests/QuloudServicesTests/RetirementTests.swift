@@ -31,10 +31,22 @@ import Testing
             channel: JoinChannel(authority: Bytes32()))
         let book = HostRecord(MemberList(gathering: .init(since: time.now.advanced(by: .seconds(1)))))
         let hub = HubService(host, book: book, time: time, save: { _ in }, admit: { _, _ in })
-        try await hub.exclude([.numbered(3)])
+        try await hub.exclude([.numbered(3): time.now])
         let known = roster(host: 1, [(2, "garden"), (3, "shed")]).signed(by: fabric)
         let told = try Roster.verified(try await hub.answer(known, from: .numbered(2)), by: fabric.publicKey)
         #expect(told.hostName == "attic")
         #expect(told.members.map(\.name) == ["garden"])
+    }
+
+    @Test func anOldCopyOfTheListLosesThoseWhoWereRemovedSince() async throws {
+        let (time, fabric) = (ManualTime(), try Ed25519.KeyPair(seed: SecretBytes(random: 32)))
+        let host = FabricHost(
+            node: .numbered(1), name: "attic", signing: fabric, address: "hub:4222",
+            channel: JoinChannel(authority: Bytes32()))
+        let book = HostRecord(MemberList(roster(host: 1, [(2, "garden"), (3, "shed")]).members))
+        let hub = HubService(host, book: book, time: time, save: { _ in }, admit: { _, _ in })
+        let (beforeJoining, afterJoining) = (Timestamp(milliseconds: -1), Timestamp(milliseconds: 1))
+        try await hub.exclude([.numbered(2): beforeJoining, .numbered(3): afterJoining])
+        #expect(await hub.members.map(\.name) == ["garden"])
     }
 }

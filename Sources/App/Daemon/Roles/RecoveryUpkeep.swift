@@ -32,6 +32,10 @@ struct RecoveryUpkeep: Sendable {
         do { try await owner.propose(settings: settings) } catch {
             logger.tellFailure(of: "saving the settings", error)
         }
+        // Those of an earlier release, or from a time when the owner role was not running.
+        do { try await owner.propose(expelled: try directory.state.strangers.read()?.expelled ?? []) } catch {
+            logger.tellFailure(of: "saving the expelled strangers", error)
+        }
     }
 
     func gaps() async -> [RecoveryGap] {

@@ -27,7 +27,7 @@ struct HostRecovery: Sendable {
             group.addTask {
                 let report = try await recovery()
                 // A removed member still has a roster that lists it, and so may others.
-                try await hub.service.exclude(try await owner.context.catalog.expelledMembers())
+                try await hub.service.exclude(try await owner.context.catalog.expelledMembers(orProposed: true))
                 return report
             }
             guard let report = try await group.next() ?? nil else { throw CancellationError() }

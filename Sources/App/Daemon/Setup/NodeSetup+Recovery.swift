@@ -1,9 +1,11 @@
 import QuloudConfiguration
 import QuloudCore
+import QuloudCrypto
 import QuloudFiles
 import QuloudHolder
 import QuloudMembership
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 
@@ -15,12 +17,14 @@ extension NodeSetup {
         /// False when a part of the custody log could not be read.
         let isComplete: Bool
         let grants: [NodeID: UInt64]
+        let expelledStrangers: Set<Bytes32>
         let newestSnapshot: UInt64
 
         init(_ catalog: any OwnerCatalog) async throws {
             settings = try await catalog.savedSettings()
             isComplete = try await catalog.custody().missing.isEmpty
             grants = try await catalog.grantedBytes()
+            expelledStrangers = try await catalog.expelledStrangers()
             newestSnapshot = try await catalog.allSnapshots().map(\.number).max() ?? 0
         }
     }
@@ -46,6 +50,7 @@ extension NodeSetup {
         RecoverReport, Estate
     ) {
         let (report, estate) = try await rebuild(request, with: configuration, logger: logger, emit: emit)
+        try await expelAgain(estate.expelledStrangers)
         let saved = try? PortableSettings(
             stored: estate.settings ?? [], paths: .current(environment: Environment.all()))
         var wider = configuration
@@ -56,7 +61,20 @@ extension NodeSetup {
                 NoteReport(
                     isWarning: false, isNews: true, text: "the lost machine also stored with strangers; asking them too"
                 )))
-        return try await rebuild(request, with: wider, logger: logger, emit: emit)
+        let (widerReport, widerEstate) = try await rebuild(request, with: wider, logger: logger, emit: emit)
+        try await expelAgain(widerEstate.expelledStrangers)
+        return (widerReport, widerEstate)
+    }
+
+    /// Strangers may have joined before the catalog was there to say who had been expelled.
+    private func expelAgain(_ expelled: Set<Bytes32>) async throws {
+        let known = try directory.state.strangers.read() ?? StrangerList()
+        var list = known
+        let holders = list.resume(expelling: expelled)
+        guard list != known else { return }
+        let retirement = NodeRetirement(owner: { nil }, grants: Grants(), absences: nil, in: directory.state)
+        for holder in holders { try await retirement.retire(RetiredNode(holder, name: "stranger")) }
+        try directory.state.strangers.write(list)
     }
 
     /// They have to join again, and nobody knows how many they were.

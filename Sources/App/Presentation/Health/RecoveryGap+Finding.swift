@@ -17,7 +17,7 @@ extension RecoveryGap {
         case .removal:
             Finding(
                 isOverdue ? .attention : .note, .settingsUnsaved, of: name,
-                "no holder has a record of the removal of \(name) yet, so a recovery would readmit that member",
+                "no holder has a record of the removal of \(name) yet, so a recovery would readmit that node",
                 hint: saving)
         case .brokerKey:
             Finding(

@@ -256,11 +256,17 @@ package actor HubService {
         await record(book.list)
     }
 
-    /// While the list is being gathered: keeps out nodes that the lost host had removed, whatever rosters say.
-    package func exclude(_ removed: Set<NodeID>) async throws {
-        guard book.list.isGathering(at: time.now), !removed.isEmpty else { return }
-        let returned = book.list.members.filter { removed.contains($0.node) }
-        book.list.exclude(removed)
+    /// After a recovery: keeps out nodes that the lost host had removed, whatever rosters or an old copy of the list say.
+    /// - Parameter removed: when each was removed.
+    package func exclude(_ removed: [NodeID: Timestamp]) async throws {
+        let isGathering = book.list.isGathering(at: time.now)
+        // A list that was never lost may know of a later invitation that the custody log lacks.
+        let returned = book.list.members.filter { member in
+            removed[member.node].map { isGathering || member.joined <= $0 } ?? false
+        }
+        let unwanted = Set(isGathering ? Array(removed.keys) : returned.map(\.node))
+        guard !unwanted.isEmpty else { return }
+        book.list.exclude(unwanted)
         try await settle()
         for member in returned { try await retire(RetiredNode(member.node, name: member.name)) }
     }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudOwner
 
 /// What an owner keeps with its holders so that a recovery can set the next machine up like this one.
@@ -9,12 +10,23 @@ extension OwnerService {
         try await propose(SettingsPart.split(settings).map { .settingsSaved($0) })
     }
 
+    /// The same for the seats and node ids of expelled strangers.
+    package func propose(expelled: Set<Bytes32>) async throws {
+        guard !expelled.isEmpty else { return }
+        let unknown = expelled.subtracting(try await context.catalog.expelledStrangers())
+        try await propose(
+            unknown.map(\.hex).sorted().map { .extended(name: ExtensionRecord.expelled + $0, content: []) })
+    }
+
     /// What a recovery would get wrong now. Empty before the first backup, when there is nothing to recover.
     package func recoveryGaps(settings: [UInt8]) async throws -> [RecoveryGap] {
         guard !context.settings.readsOnly, try await context.catalog.head() != nil else { return [] }
         let waiting = try await context.catalog.proposals(limit: .max).map(\.entry)
         var gaps = waiting.filter { $0.kind == .memberExpelled }.map {
             RecoveryGap(.removal, name: $0.subject, since: $0.at.milliseconds)
+        }
+        if let expulsion = waiting.first(where: \.expelsStranger) {
+            gaps.append(RecoveryGap(.removal, name: "a stranger", since: expulsion.at.milliseconds))
         }
         if try await context.catalog.savedSettings() ?? [] != settings {
             gaps.append(RecoveryGap(.settings, since: waiting.first { $0.kind == .settingsSaved }?.at.milliseconds))
@@ -28,11 +40,15 @@ extension OwnerService {
         guard !waiting.isEmpty, try await context.catalog.head() != nil else { return }
         let expelled = try await context.catalog.expelledMembers()
         let isUrgent = waiting.contains { entry in
-            if case .memberAdmitted(let member) = entry.fact { return expelled.contains(member.node) }
-            return entry.kind == .memberExpelled || entry.kind == .settingsSaved
+            if case .memberAdmitted(let member) = entry.fact { return expelled[member.node] != nil }
+            return entry.kind == .memberExpelled || entry.kind == .settingsSaved || entry.expelsStranger
         }
         guard isUrgent else { return }
         if context.stores.writable.isEmpty, try await Discovery(context).takers().isEmpty { return }
         try await writeCustody()
     }
+}
+
+extension CustodyEntry {
+    fileprivate var expelsStranger: Bool { kind == .extended && subject.hasPrefix(ExtensionRecord.expelled) }
 }

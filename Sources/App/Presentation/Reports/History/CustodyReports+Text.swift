@@ -69,6 +69,8 @@ extension CustodyEntryReport {
             "the approval of worker \(shortID(String(about.dropFirst(ExtensionRecord.worker.count)))) was given or revoked"
         case .extended where about.hasPrefix(ExtensionRecord.repairToken):
             "repair token \(shortID(String(about.dropFirst(ExtensionRecord.repairToken.count)))) was given or revoked"
+        case .extended where about.hasPrefix(ExtensionRecord.expelled):
+            "the stranger with the id or seat \(shortID(String(about.dropFirst(ExtensionRecord.expelled.count)))) was expelled"
         case .extended: "an entry from a newer version of quloud: \(about)"
         case nil: kind
         }

@@ -6,9 +6,11 @@ package enum ExtensionRecord {
     package static let worker = "jobs/worker/"
     /// Followed by a repair token's id.
     package static let repairToken = "repair/token/"
+    /// Followed by a stranger's node id, or by the hash of its seat.
+    package static let expelled = "strangers/expelled/"
 
     package static func isKnown(_ name: String) -> Bool {
-        [jobPolicy, worker, repairToken].contains { name.utf8.starts(with: $0.utf8) }
+        [jobPolicy, worker, repairToken, expelled].contains { name.utf8.starts(with: $0.utf8) }
     }
 }
 

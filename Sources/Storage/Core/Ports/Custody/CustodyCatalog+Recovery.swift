@@ -1,3 +1,5 @@
+import QuloudCrypto
+
 /// What a recovery reads from the custody log to set a machine up as its predecessor was.
 extension CustodyCatalog {
     /// nil when the log has none.
@@ -7,12 +9,20 @@ extension CustodyCatalog {
         return SettingsPart.newest(in: try await entries(.settingsSaved, about: SettingsPart.subject) + waiting)
     }
 
-    /// Nodes that were removed from this node's fabric and not admitted again.
-    package func expelledMembers() async throws -> Set<NodeID> {
-        try await entries(of: [.memberAdmitted, .memberExpelled]).reduce(into: []) { expelled, entry in
-            if case .memberExpelled(let member) = entry.fact { expelled.insert(member.node) }
-            if case .memberAdmitted(let member) = entry.fact { expelled.remove(member.node) }
+    /// Nodes that were removed from this node's fabric and not admitted again, and when.
+    /// - Parameter proposed: also counts what waits for the next catalog head.
+    package func expelledMembers(orProposed proposed: Bool = false) async throws -> [NodeID: Timestamp] {
+        let waiting = proposed ? try await proposals(limit: .max).map(\.entry) : []
+        let all = try await entries(of: [.memberAdmitted, .memberExpelled]) + waiting
+        return all.reduce(into: [:]) { expelled, entry in
+            if case .memberExpelled(let member) = entry.fact { expelled[member.node] = entry.at }
+            if case .memberAdmitted(let member) = entry.fact { expelled[member.node] = nil }
         }
+    }
+
+    /// The seats and node ids that were expelled from this node's open network. Proposals count.
+    package func expelledStrangers() async throws -> Set<Bytes32> {
+        Set(try await extensionRecords(ExtensionRecord.expelled).keys.compactMap { Bytes32(hex: $0) })
     }
 
     /// The bytes that members with a quota of their own may store on this node.

@@ -63,7 +63,14 @@ package struct ExpelStrangerRequest: Operation {
         let owner = try? node.owner()
         if !isForced { try await owner?.spare(holder, emit: emit) }
         try await desk.expel(found[0])
-        if let owner { _ = try await owner.giveUp(holder.intersection(owner.holdingStrangers())) }
+        if let owner {
+            try await owner.propose(expelled: await desk.list.expelled)
+            _ = try await owner.giveUp(holder.intersection(owner.holdingStrangers()))
+            do { try await owner.saveForRecovery() } catch {
+                let text = "a recovery would not know of this expulsion yet: \(Failure(explaining: error).message)"
+                emit(.note(NoteReport(isWarning: true, text: text)))
+            }
+        }
         return try await StrangersRequest().run(in: node, emit: emit)
     }
 }
