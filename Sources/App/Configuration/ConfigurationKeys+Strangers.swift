@@ -25,6 +25,12 @@ extension Configuration {
     /// The node has joined with a link.
     package var isStranger: Bool { !strangers.link.isEmpty }
     package var hostsStrangers: Bool { runsSharedBroker && strangers.door != .off }
+
+    /// The node is a member of a network or stores for others, neither of which a pseudonym may do.
+    package var isRecognisable: Bool {
+        let hasNetwork = runsSharedBroker || fabric.broker != .embedded
+        return hasNetwork && !isStranger || strangers.capacity > 0
+    }
 }
 
 extension ConfigurationKey {
@@ -84,9 +90,7 @@ extension ConfigurationRules {
                 "a node that has joined with a link does not store for members; set [strangers] capacity instead"
             complaints.append(("holder.enabled", "[holder] enabled: \(message)"))
         }
-        let hasNetwork = configuration.runsSharedBroker || configuration.fabric.broker != .embedded
-        let isNamed = hasNetwork && !configuration.isStranger
-        if configuration.strangers.isPseudonymous, isNamed || configuration.strangers.capacity > 0 {
+        if configuration.strangers.isPseudonymous, configuration.isRecognisable {
             let message =
                 "this node can neither store for others nor be a member of a network; use a second node for that"
             complaints.append(("strangers.pseudonymous", "[strangers] pseudonymous: \(message)"))

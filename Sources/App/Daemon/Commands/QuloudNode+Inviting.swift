@@ -35,17 +35,27 @@ extension QuloudNode {
         overriding: [ConfigurationOverride], configurationFile: String, recovering words: [String]?,
         isForced: Bool = false
     ) async throws -> Joined {
-        let setup = NodeSetup(
+        var setup = NodeSetup(
             configuration: configuration, overriding: overriding, file: configurationFile, isForRecovery: words != nil)
+        let root = try words.map { try TypedWords.root($0) }
+        let ticket = root.map(RootSecret.isPseudonym) == true ? try pseudonymous(ticket) : ticket
         try check(ticket, for: configuration)
         switch ticket {
         case .invitation(let address, let code):
             return try await join(anyOf: address, with: code, setup, isForced: isForced)
         case .link(let link, let address, let isPseudonymous):
-            let seat = try words.map { link.seat(of: try OwnerKeys(root: TypedWords.root($0))) }
+            let seat = try root.map { link.seat(of: try OwnerKeys(root: $0)) }
             let joining = OpenJoining(link: link, address: address, isPseudonymous: isPseudonymous, seat: seat)
-            return try await explained { try await join(joining, setup, isForced: isForced) }
+            setup.makesPseudonym = isPseudonymous
+            var joined = try await explained { try await join(joining, setup, isForced: isForced) }
+            joined.isNewcomer = !joining.hadSeat.value
+            return joined
         }
+    }
+
+    private static func pseudonymous(_ ticket: JoinTicket) throws(Failure) -> JoinTicket {
+        guard case .link(let link, let address, _) = ticket else { throw PseudonymRefusal.naming.failure }
+        return .link(link, at: address, isPseudonymous: true)
     }
 
     /// A node is either a member or a stranger, and a pseudonym must have no past.
@@ -55,7 +65,9 @@ extension QuloudNode {
         let second = "create a second node with another --config and --data-dir"
         let current = OpenLink(configuration.strangers.link)
         guard case .link(let link, _, let isPseudonymous) = ticket else {
-            if configuration.strangers.isPseudonymous {
+            // A key with a passphrase is checked when the owner opens it.
+            let root = try? SecretFile.owner.read(directory.ownerKey)
+            if configuration.strangers.isPseudonymous || root.map(RootSecret.isPseudonym) == true {
                 throw Failure(.usage, "an invitation would give this pseudonymous node a name", hint: second)
             }
             guard current != nil else { return }

@@ -123,8 +123,9 @@ package enum QuloudNode {
                     hint: "stop it first, for example with `systemctl stop quloud`, and start it again afterwards")
             }
             // Opens what it will need, before anybody writes down words.
-            _ = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration))
-            let root = SecretBytes(random: OwnerKeys.rootCount)
+            let old = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration)).root
+            let root = RootSecret.random(
+                isPseudonym: RootSecret.isPseudonym(old) || configuration.strangers.isPseudonymous)
             try await confirm(RecoveryWords.encode(root))
             return try await RootKeys(directory).change(to: root, configuration, logger: logger, emit: emit)
         }

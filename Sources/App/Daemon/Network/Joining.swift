@@ -12,6 +12,8 @@ package struct Joined: Sendable {
     package let hostName: String
     /// Of a new owner.
     package let words: [String]?
+    /// False for a stranger that got its old seat back.
+    var isNewcomer = true
 }
 
 /// Joins a fabric with a code: proves to know it, and takes home a login and whom to trust.

@@ -34,6 +34,7 @@ struct OwnerRole: Sendable {
             }
             try await RootKeys(directory).settle(by: catalog, log)
             let root = try await OwnerKeyFile(path: directory.ownerKey).open(PassphraseSource(configuration)).root
+            if RootSecret.isPseudonym(root), configuration.isRecognisable { throw PseudonymRefusal.exposing }
             let keys = try OwnerKeys(root: root)
             try await check(catalog, belongsTo: keys, directory)
             // What the configuration asks for now is what everything is measured by.

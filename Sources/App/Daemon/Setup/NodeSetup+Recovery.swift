@@ -45,14 +45,22 @@ extension NodeSetup {
         }
     }
 
+    func checkPseudonym(_ isPseudonym: Bool?) throws(PseudonymRefusal) {
+        try PseudonymRefusal.check(isPseudonym: isPseudonym, recoveredWith: configuration, isRescue: !rescuers.isEmpty)
+    }
+
     /// Strangers learn from a recovery what it looks for, so they are asked only for an owner that has stored with them.
-    func rebuild(_ request: RecoverRequest, logger: Logger, emit: @escaping Emit) async throws -> (
+    /// - Parameter isMarked: the phrase is a pseudonym's. For any other, only the saved settings tell.
+    func rebuild(_ request: RecoverRequest, isMarked: Bool, logger: Logger, emit: @escaping Emit) async throws -> (
         RecoverReport, Estate
     ) {
         let (report, estate) = try await rebuild(request, with: configuration, logger: logger, emit: emit)
-        try await expelAgain(estate.expelledStrangers)
         let saved = try? PortableSettings(
             stored: estate.settings ?? [], paths: .current(environment: Environment.all()))
+        if !isMarked, estate.settings != nil || estate.isComplete {
+            try checkPseudonym(saved?.values.contains { $0.key.path == "strangers.pseudonymous" })
+        }
+        try await expelAgain(estate.expelledStrangers)
         var wider = configuration
         wider.strangers.store = saved?.storesWithStrangers == true
         guard wider.storesBesideFriends, !configuration.strangers.store else { return (report, estate) }

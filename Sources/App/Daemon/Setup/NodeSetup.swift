@@ -15,6 +15,8 @@ struct NodeSetup: Sendable {
     let file: String
     /// The owner comes back from its words afterwards.
     var isForRecovery = false
+    /// A new owner is pseudonymous, whatever `configuration` says so far.
+    var makesPseudonym = false
     /// Friends' nodes that a recovery links to directly.
     var rescuers: [HostAndPort] = []
     /// Own stores and disks that a recovery reads.
@@ -106,7 +108,7 @@ struct NodeSetup: Sendable {
     private func makeKeys() throws -> [String]? {
         var words: [String]?
         if configuration.owner.enabled, !isForRecovery {
-            let root = SecretBytes(random: OwnerKeys.rootCount)
+            let root = RootSecret.random(isPseudonym: makesPseudonym || configuration.strangers.isPseudonymous)
             words = try RecoveryWords.encode(root)
             try SecretFile.owner.write(root, to: directory.ownerKey)
             try SecretFile.fabric.write(OwnerKeys.fabricSecret(root: root), to: directory.fabricKey)
@@ -130,6 +132,8 @@ struct NodeSetup: Sendable {
     ) async throws -> RecoverReport {
         try checkRescue()
         let root = try TypedWords.root(words)
+        let isPseudonym = RootSecret.isPseudonym(root)
+        if isPseudonym { try checkPseudonym(true) }
         let founding = try oldWords.map { try TypedWords.root($0) } ?? root
         try directory.create()
         try await RootKeys(directory).settle(logger.noting)
@@ -150,7 +154,7 @@ struct NodeSetup: Sendable {
             if gathersFriends {
                 try directory.state.members.write(.init(MemberList(gathering: .init(since: SystemTime().now))))
             }
-            var (report, estate) = try await rebuild(request, logger: logger, emit: emit)
+            var (report, estate) = try await rebuild(request, isMarked: isPseudonym, logger: logger, emit: emit)
             if access(file, F_OK) != 0 {
                 try writeConfiguration()
             } else if gathersFriends {
@@ -162,6 +166,10 @@ struct NodeSetup: Sendable {
             let strangers = overriding.filter { $0.key == "strangers.store" }
             if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
             try inherit(estate, isNewMachine: aside == nil, becomesHost: gathersFriends, &report, emit: emit)
+            if isPseudonym, !configuration.strangers.isPseudonymous {
+                let flag = ConfigurationOverride(key: "strangers.pseudonymous", value: "true", flag: "recover")
+                try ConfigurationEdit.set([flag], in: file)
+            }
             try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {

@@ -15,6 +15,8 @@ struct OpenJoining: NetworkEntry {
     let isPseudonymous: Bool
     /// Of the owner that is about to be recovered.
     let seat: Bytes32?
+    /// Set if the host knew that seat.
+    let hadSeat = Latest(false)
 
     /// The host gathers joins before it reloads its broker.
     static let loginAttempts = 80
@@ -34,7 +36,7 @@ struct OpenJoining: NetworkEntry {
                 hint: "check that the link was copied correctly")
         }
         try await NATSProvider.visiting(url, trusting: shown, in: directory) { broker in
-            try await Self.enter(link, at: broker, as: keys, seat: seat ?? link.seat(of: keys))
+            hadSeat.set(try await Self.enter(link, at: broker, as: keys, seat: seat ?? link.seat(of: keys)))
             try await BrokerDoor.tryLogin(
                 broker.loggingIn(as: keys, savedIn: directory.login), attempts: Self.loginAttempts)
         }
@@ -42,7 +44,10 @@ struct OpenJoining: NetworkEntry {
         return address.description
     }
 
-    static func enter(_ link: OpenLink, at broker: NATSSettings, as keys: NodeKeys, seat: Bytes32) async throws {
+    /// - Returns: whether the host knew the seat or the node.
+    @discardableResult
+    static func enter(_ link: OpenLink, at broker: NATSSettings, as keys: NodeKeys, seat: Bytes32) async throws -> Bool
+    {
         /// Each on a connection of its own, because the host ends long visits.
         func ask(_ work: ProofOfWork) async throws -> StrangerAnswer {
             do {
@@ -59,10 +64,12 @@ struct OpenJoining: NetworkEntry {
                 )
             }
         }
-        var answer = try await ask(.none)
-        if case .work(let bits, let challenge) = answer {
-            answer = try await ask(ProofOfWork.solve(challenge, bits: bits, for: keys.id))
+        let answer = try await ask(.none)
+        guard case .work(let bits, let challenge) = answer else {
+            try answer.admission()
+            return true
         }
-        try answer.admission()
+        try await ask(ProofOfWork.solve(challenge, bits: bits, for: keys.id)).admission()
+        return false
     }
 }

@@ -109,6 +109,7 @@ struct JoinCommand: Command {
         let words = try await recovery?.askForWords(session) ?? []
         let found = try session.nodeToBe(overriding: node.overrides)
         if case .link = ticket { session.output.note("joining as a stranger; the proof of work may take a minute") }
+        let undo = recovery == nil ? nil : try JoinUndo(found.configuration, configurationFile: found.file)
         let joined = try await QuloudNode.join(
             with: ticket, found.configuration, overriding: node.overrides, configurationFile: found.file,
             recovering: recovery.map { _ in words }, isForced: isForced)
@@ -118,7 +119,11 @@ struct JoinCommand: Command {
             session.output.note(
                 "joined the network of \(joined.hostName); "
                     + "if the recovery fails, run `quloud recover` to continue")
-            return try await recovery.run(session, words)
+            do { return try await recovery.run(session, words) } catch let failure as Failure {
+                let isRefused = PseudonymRefusal.allCases.contains { $0.failure == failure }
+                if isRefused { await takeBack(joined, with: undo, session) }
+                throw failure
+            }
         }
         let made = NewNode(
             configuration: found.file, dataDirectory: found.configuration.node.dataDirectory, words: joined.words,
@@ -140,5 +145,18 @@ struct JoinCommand: Command {
         // A node that runs goes over to the new broker.
         try await session.reload()
         await PhraseCheck.run(joined.words, session)
+    }
+
+    private func takeBack(_ joined: Joined, with undo: JoinUndo?, _ session: Session) async {
+        guard let undo else {
+            return session.output.warning("this node stays in that network until you run `quloud leave`")
+        }
+        do {
+            let warning = try await undo.run(joined, try session.nodeToBe(overriding: []).configuration)
+            if let warning { session.output.warning(warning) }
+            session.output.note("removed the new node again")
+        } catch {
+            session.output.warning("cannot remove the new node again: \(Failure(explaining: error).message)")
+        }
     }
 }
