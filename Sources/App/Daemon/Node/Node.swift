@@ -56,7 +56,7 @@ final class Node: Sendable {
             in: directory.hasOwner ? directory.state : nil)
         membership = MembershipContext(
             keys: environment.keys, state: directory.state, friends: environment.friends, time: SystemTime(),
-            entropy: SystemEntropy(), logger: logger, retire: retirement.retire)
+            entropy: SystemEntropy(), logger: logger, retire: retirement.retire, grant: retirement.grant)
         follower = RosterFollower(
             NetworkHostConnection(network: network, identity: environment.keys.identity), membership)
     }

@@ -23,15 +23,19 @@ function loadMembers() {
  * @type {(replaced?: Friend) => Promise<void>}
  */
 async function invite(replaced) {
+  const proposed = replaced ? undefined : (await loadMembers()).proposedQuotaBytes;
   /** @type {Invitation} */
   const { report, qr, warnings } = await ask(replaced ? `Replace the machine of ${replaced.name}` : "Invite a friend", [
     replaced ? h("p", {}, "When the new machine joins, the old one is locked out, and your replicas on it are replaced.")
       : input("Name", "name", { required: true, placeholder: "garden" }, "What you will call their machine."),
+    proposed !== undefined && input("Space on this machine", "size", { value: bytes(proposed).replace("\u00a0", " ") },
+      "Their quota. If you leave it empty, they may fill all the space that you offer."),
     choice("How will you pass the code on?", "kind", [
       ["spoken", "By phone or in person", "A short code, valid for ten minutes and one attempt."],
       ["ticket", "In a message", "A long code, valid for a week. Anyone who has it can join."]]),
   ], "Invite", (answers) =>
-    act("members/invite", { name: replaced?.name ?? answers.text("name"), isTicket: answers.text("kind") === "ticket", replaces: Boolean(replaced) }));
+    act("members/invite", { name: replaced?.name ?? answers.text("name"), isTicket: answers.text("kind") === "ticket", replaces: Boolean(replaced),
+      size: proposed === undefined ? undefined : answers.size("size") || undefined }));
   const state = h("div", { role: "status" }, quiet(`Waiting for ${report.name}. The code is valid until ${date(report.expiresAt)}.`));
   const closed = show(`Invitation for ${report.name}`,
     h("p", {}, `In the web UI of the other machine, choose “${replaced ? "Recover a lost machine" : "Join a friend"}” and enter:`),

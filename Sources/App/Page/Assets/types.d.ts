@@ -108,7 +108,7 @@ interface Setup {
 
 interface Members {
   friends: { name: string; node: string; joinedAt?: number }[]; isHere?: string;
-  invited?: { name: string; expiresAt: number }[];
+  invited?: { name: string; expiresAt: number }[]; proposedQuotaBytes?: number;
 }
 interface Invitation {
   report: { name: string; code: string; address: string; expiresAt: number; isTicket: boolean; otherAddresses?: string[] };

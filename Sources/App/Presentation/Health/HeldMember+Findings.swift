@@ -21,7 +21,7 @@ extension HeldMember {
                         + "`quloud holdings extend \(Wording.argument(handle))`"
                 ))
         }
-        if isFull, !isFormer, let grantBytes {
+        if isFull, !isFormer, returnBy == nil || storedBytes <= grantBytes ?? 0, let grantBytes {
             findings.append(
                 Finding(
                     .note, .grantFull, of: name ?? id,

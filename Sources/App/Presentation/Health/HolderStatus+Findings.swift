@@ -14,6 +14,8 @@ extension HolderStatus {
                         + "stop the node, move index.sqlite* and store.id out of the data directory, and start it"))
         } else if let leavesAt {
             findings.append(leaving(by: leavesAt, time))
+        } else if let excess = QuotaAdvice.excess(stored: storedBytes, capacity: capacityBytes, members: members) {
+            findings.append(Finding(.note, .storeFull, excess.text, hint: excess.hint))
         } else if freeBytes <= 0 {
             findings.append(
                 Finding(

@@ -9,8 +9,12 @@ package struct Invitation: Sendable, Equatable {
     package let expires: Timestamp
     /// The member whose place the guest takes.
     package let replaces: NodeID?
+    /// The guest's quota on the broker host; nil for the default.
+    package let quotaBytes: Int64?
 
-    package init(code: InviteCode, name: String, expires: Timestamp, replaces: NodeID? = nil) {
+    package init(code: InviteCode, name: String, expires: Timestamp, replaces: NodeID? = nil, quotaBytes: Int64? = nil)
+    {
+        self.quotaBytes = quotaBytes
         (self.code, self.name, self.expires, self.replaces) = (code, name, expires, replaces)
     }
 }

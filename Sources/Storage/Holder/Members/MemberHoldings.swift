@@ -8,6 +8,8 @@ package struct MemberHoldings: Sendable, Equatable {
     package let node: NodeID?
     package let usage: MemberUsage
     package let quota: Int64?
+    /// By when it was asked to move away what exceeds its quota.
+    package let returnBy: Timestamp?
     /// When its last lease ends, if it has stopped renewing.
     package let lapsesAt: Timestamp?
 
@@ -32,6 +34,7 @@ package struct MemberHoldings: Sendable, Equatable {
                 MemberHoldings(
                     tag: tag, node: node, usage: usage,
                     quota: node.map { context.grant(of: $0) } ?? context.settings.grantBytes,
+                    returnBy: node.flatMap { context.grants.all[$0]?.returnBy },
                     lapsesAt: usage.neededBytes > 0 ? lapsing?.leaseUntil : nil))
         }
         return members.sorted { $0.id < $1.id }

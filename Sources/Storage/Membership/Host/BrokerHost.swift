@@ -58,7 +58,7 @@ package final class BrokerHost: Sendable {
             admit: { members, isDoorOpen in
                 let isAwaited = takeover.value?.awaited(among: members).isEmpty == false
                 try await broker.admit(members, isDoorOpen: isDoorOpen || isAwaited)
-            }, retire: context.retire, record: owner.record, warning: addresses.warning)
+            }, retire: context.retire, grant: context.grant, record: owner.record, warning: addresses.warning)
         await addresses.publish(in: service, keepsFormer: true, context)
         let clusterService = ClusterService(
             coHosts, of: service, keys: keys, time: context.time, entropy: context.entropy,

@@ -27,6 +27,7 @@ package actor HubService {
     private let save: @Sendable (HostRecord) throws -> Void
     private let admit: @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void
     package nonisolated let retire: @Sendable (RetiredNode) async throws -> Void
+    private let grant: @Sendable (Int64, Member) async throws -> Void
     private let record: @Sendable (MemberList) async -> Void
     private let recording = ByteGate(capacity: 1)
     private let admitting = ByteGate(capacity: 1)
@@ -43,6 +44,7 @@ package actor HubService {
     ///   - save: makes the book durable.
     ///   - admit: has the broker know its members by now, and let guests speak or not.
     ///   - retire: stops counting on a member that left or was replaced.
+    ///   - grant: sets a member's quota on this node.
     ///   - record: has the custody log say who the members are.
     package init(
         _ host: FabricHost, book: HostRecord, coHosts: [String] = [], friends: FriendBook = FriendBook(),
@@ -50,6 +52,7 @@ package actor HubService {
         save: @escaping @Sendable (HostRecord) throws -> Void,
         admit: @escaping @Sendable ([Member], _ isDoorOpen: Bool) async throws -> Void,
         retire: @escaping @Sendable (RetiredNode) async throws -> Void = { _ in },
+        grant: @escaping @Sendable (Int64, Member) async throws -> Void = { _, _ in },
         record: @escaping @Sendable (MemberList) async -> Void = { _ in },
         warning: @escaping @Sendable (String) -> String? = { _ in nil }
     ) {
@@ -57,6 +60,7 @@ package actor HubService {
         self.warning = warning
         (addresses, self.coHosts) = ([host.address], coHosts)
         (self.retire, self.record) = (retire, record)
+        self.grant = grant
         self.host = host
         self.book = book
         self.time = time
@@ -110,9 +114,9 @@ package actor HubService {
     }
 
     /// - Parameter replacing: the guest takes the place of the member with that name, if there is one.
-    package func invite(_ name: String, isTicket: Bool, within span: Duration, replacing: Bool = false) async throws
-        -> Invitation
-    {
+    package func invite(
+        _ name: String, isTicket: Bool, within span: Duration, replacing: Bool = false, quotaBytes: Int64? = nil
+    ) async throws -> Invitation {
         if let complaint = SnapshotNotes.complaint(aboutName: name) {
             throw Failure(.usage, "the name \"\(name)\" \(complaint)")
         }
@@ -143,7 +147,7 @@ package actor HubService {
         lastNumber = number
         let invitation = Invitation(
             code: .random(number: number, isTicket: isTicket), name: name, expires: time.now.advanced(by: span),
-            replaces: replaced)
+            replaces: replaced, quotaBytes: quotaBytes)
         door.open(invitation)
         outcomes[number] = Promise()
         try await settle()
@@ -217,6 +221,8 @@ package actor HubService {
             return JoinRefusal.notInvited.encoded
         case .guest(let card, let invitation, let visit):
             let member = Member(name: invitation.name, node: card.node, login: card.login, joined: time.now)
+            // Before it has a login.
+            if let bytes = invitation.quotaBytes { try await grant(bytes, member) }
             if let old = invitation.replaces, old != member.node {
                 try await retire(RetiredNode(old, name: member.name, successor: member.node))
                 book.list.remove(old)

@@ -32,6 +32,7 @@ private struct StoredMembers: Codable {
         let code: String
         let expiresAt: Int64
         let replaces: String?
+        let quotaBytes: Int64?
     }
     struct Escrow: Codable {
         let headKey: String
@@ -61,7 +62,8 @@ extension StoredMembers {
             guard let code = try? InviteCode(typed: invited.code) else { throw MessageError.malformed }
             return Invitation(
                 code: code, name: invited.name, expires: Timestamp(milliseconds: invited.expiresAt),
-                replaces: invited.replaces.flatMap { NodeID(hex: $0) })
+                replaces: invited.replaces.flatMap { NodeID(hex: $0) },
+                quotaBytes: invited.quotaBytes.map { max(0, $0) })
         }
         let gathering = self.gathering.map {
             MemberList.Gathering(
@@ -87,7 +89,7 @@ extension StoredMembers {
             invitations: book.invitations.map {
                 .init(
                     name: $0.name, code: $0.code.description, expiresAt: $0.expires.milliseconds,
-                    replaces: $0.replaces?.description)
+                    replaces: $0.replaces?.description, quotaBytes: $0.quotaBytes)
             }, number: book.list.number,
             gathering: book.list.gathering.map {
                 .init(

@@ -11,11 +11,15 @@ package struct MembershipContext: Sendable {
     let entropy: any Entropy
     let logger: Logger
     let retire: @Sendable (RetiredNode) async throws -> Void
+    let grant: @Sendable (Int64, Member) async throws -> Void
 
-    /// - Parameter retire: stops counting on a node that has left or was replaced.
+    /// - Parameters:
+    ///   - retire: stops counting on a node that has left or was replaced.
+    ///   - grant: sets a member's quota on this node.
     package init(
         keys: NodeKeys, state: StateDirectory, friends: FriendBook, time: any TimeSource, entropy: any Entropy,
-        logger: Logger, retire: @escaping @Sendable (RetiredNode) async throws -> Void
+        logger: Logger, retire: @escaping @Sendable (RetiredNode) async throws -> Void,
+        grant: @escaping @Sendable (Int64, Member) async throws -> Void = { _, _ in }
     ) {
         self.keys = keys
         self.state = state
@@ -24,6 +28,7 @@ package struct MembershipContext: Sendable {
         self.entropy = entropy
         self.logger = logger
         self.retire = retire
+        self.grant = grant
     }
 
     /// Fills `friends` from the files.

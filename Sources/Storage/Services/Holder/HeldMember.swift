@@ -9,7 +9,11 @@ package struct HeldMember: Codable, Sendable, Equatable {
     package var name: String?
     /// Space used by the member, including the trash.
     package var storedBytes: Int64
+    /// The same without the trash.
+    package var neededBytes: Int64?
     package var grantBytes: Int64?
+    /// The deadline for the member to move data that exceeds its quota.
+    package var returnBy: Int64?
     package var isFull: Bool
     /// When the member's last lease expires, if it has stopped renewing.
     package var lapsesAt: Int64?
@@ -19,6 +23,7 @@ package struct HeldMember: Codable, Sendable, Equatable {
     package init(_ holdings: MemberHoldings) {
         (id, storedBytes, grantBytes) = (holdings.id, holdings.usage.storedBytes, holdings.quota)
         (isFull, lapsesAt) = (holdings.isFull, holdings.lapsesAt?.milliseconds)
+        (neededBytes, returnBy) = (holdings.usage.neededBytes, holdings.returnBy?.milliseconds)
     }
 
     func named(by friends: FriendBook) -> HeldMember {

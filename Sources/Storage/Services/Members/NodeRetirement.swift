@@ -46,8 +46,17 @@ package struct NodeRetirement: Sendable {
         try absences?.heard(retired.node, within: .zero, at: Timestamp(milliseconds: 0))
         guard let successor = retired.successor, let grant = grants.all[retired.node], grants.all[successor] == nil
         else { return }
-        try grants.set(grant, for: successor)
-        await owner()?.note(.grantChanged(successor, name: retired.name, bytes: UInt64(clamping: grant.bytes)))
+        try await set(grant, for: successor, named: retired.name)
+    }
+
+    /// The quota of an invitation, which goes before an inherited one.
+    package func grant(_ bytes: Int64, to member: Member) async throws {
+        try await set(Grant(bytes: bytes), for: member.node, named: member.name)
+    }
+
+    private func set(_ grant: Grant, for node: NodeID, named name: String) async throws {
+        try grants.set(grant, for: node)
+        await owner()?.note(.grantChanged(node, name: name, bytes: UInt64(clamping: grant.bytes)))
     }
 
     /// Tells an owner that has just started of the nodes that left meanwhile, and have not joined again.

@@ -142,6 +142,11 @@ struct JoinCommand: Command {
                 "this node stores nothing for others until you run `quloud strangers offer SIZE`"
             )
         }
+        if case .invitation = ticket, found.configuration.holder.enabled, found.configuration.holder.grant == 0 {
+            session.output.note(
+                "any member may fill the \(HumanText.bytes(found.configuration.holder.capacity)) that this node offers; "
+                    + "`quloud config set holder.grant SIZE` gives each a quota")
+        }
         // A node that runs goes over to the new broker.
         try await session.reload()
         await PhraseCheck.run(joined.words, session)

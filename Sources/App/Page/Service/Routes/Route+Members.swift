@@ -71,6 +71,7 @@ extension Route {
         if body.replaces == true { try await call.require(.password) }
         var request = InviteRequest(body.name, isTicket: body.isTicket == true, within: body.withinSeconds?.span)
         request.replaces = body.replaces
+        request.quotaBytes = try body.bytes()
         let notes = WarningList()
         let report = try await call.service.node.perform(request, emit: notes.add)
         return .json(

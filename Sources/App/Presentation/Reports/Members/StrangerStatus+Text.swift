@@ -81,6 +81,10 @@ extension StrangerStatus.Offer {
     private var use: String? {
         guard let storedBytes, let freeBytes else { return nil }
         let text = "\(HumanText.bytes(Int(storedBytes))); \(HumanText.bytes(Int(freeBytes))) free"
+        if capacityBytes > 0, storedBytes > capacityBytes {
+            return text + ". That is more than the offer, and stays while its owners renew it; "
+                + "`quloud strangers offer 0` has them move all of it away, after which you can offer less"
+        }
         guard freeBytes < (capacityBytes - storedBytes) / 2, storedBytes < capacityBytes / 10 * 9 else { return text }
         return text
             + ". The rest of the disk is full, or set aside for members; "

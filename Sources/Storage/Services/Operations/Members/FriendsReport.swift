@@ -11,6 +11,8 @@ package struct FriendsReport: Codable, Sendable, Equatable {
     package var nextAddress: String?
     /// Invitations that have not been used yet.
     package var invited: [Invited]?
+    /// On the broker host: the quota that an invitation proposes; nil if there is a default quota, or no holder.
+    package var proposedQuotaBytes: Int64?
     /// Machines that are no members, but may read their own backups here.
     package var guests: [Guest]?
 

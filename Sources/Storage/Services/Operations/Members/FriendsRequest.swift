@@ -14,6 +14,7 @@ package struct FriendsRequest: Operation {
         var report = try await members(of: node)
         try await report.addUsage(of: node)
         await report.addLinks(of: node)
+        if let hub = node.hub { report.proposedQuotaBytes = await node.holder?.context.proposedQuota(at: hub) }
         return report
     }
 

@@ -13,4 +13,8 @@ package struct InviteReport: Codable, Sendable, Equatable {
     package var otherAddresses: [String]?
     /// Why the invited machine may not reach `address`, and what to do about it.
     package var warning: String?
+    /// The new member's quota on this node; nil if only the capacity limits it.
+    package var quotaBytes: Int64?
+    /// A quota that would leave room for the other members, if the new one has none.
+    package var proposedQuotaBytes: Int64?
 }

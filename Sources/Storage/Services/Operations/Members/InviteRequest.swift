@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudHolder
 import QuloudMembership
 import QuloudOwner
 
@@ -13,6 +14,8 @@ package struct InviteRequest: Operation {
     package var withinSeconds: Double?
     /// The guest takes the place of the member with that name.
     package var replaces: Bool?
+    /// The guest's quota on this node; nil for the default, or that of the member whom it replaces.
+    package var quotaBytes: Int64?
 
     package init(_ friend: String, isTicket: Bool = false, within span: Duration? = nil) {
         self.friend = friend
@@ -25,6 +28,7 @@ package struct InviteRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> InviteReport {
         let hub = try node.requiredHub()
+        let holder = quotaBytes == nil ? node.holder?.context : try node.requiredHolder().context
         // One wrong guess voids a short code, and everybody knows the address of an open network.
         let isTicket = isTicket || (try? node.roles.strangerDesk()) != nil
         let span = min(max(withinSeconds ?? (isTicket ? Self.written : Self.spoken), 10), 90 * 86_400)
@@ -34,7 +38,7 @@ package struct InviteRequest: Operation {
         }
         if replaces == true { await warnIfOnline(in: node, emit: emit) }
         let invitation = try await hub.invite(
-            friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true)
+            friend, isTicket: isTicket, within: .seconds(span), replacing: replaces == true, quotaBytes: quotaBytes)
         let address = await hub.invitationAddress
         var report = InviteReport(
             name: friend, number: invitation.code.number, code: invitation.code.description, isTicket: isTicket,
@@ -44,6 +48,11 @@ package struct InviteRequest: Operation {
         let others = current.filter { known.insert($0).inserted }
         report.otherAddresses = others.isEmpty ? nil : others
         report.warning = current.contains(address) ? hub.warning(address) : Self.warning(ofMoveTo: address)
+        report.quotaBytes =
+            quotaBytes ?? invitation.replaces.flatMap { holder?.grant(of: $0) } ?? holder?.settings.grantBytes
+        if report.quotaBytes == nil {
+            report.proposedQuotaBytes = await holder?.proposedQuota(at: hub, forNewMember: invitation.replaces == nil)
+        }
         return report
     }
 
@@ -62,5 +71,14 @@ package struct InviteRequest: Operation {
             "this member is online; when its replacement joins, it will be locked out and the replicas on it will "
             + "be lost; `quloud status --if-lost \(Wording.argument(friend))` lists the files that depend on them"
         emit(.note(NoteReport(isWarning: true, subject: friend, text: text)))
+    }
+}
+
+extension HolderContext {
+    /// nil if there is a default quota.
+    func proposedQuota(at hub: HubService, forNewMember isNew: Bool = true) async -> Int64? {
+        guard settings.grantBytes == nil, settings.capacityBytes > 0 else { return nil }
+        let members = await hub.members.count + (isNew ? 1 : 0)
+        return QuotaAdvice.proposal(capacity: settings.capacityBytes, members: members)
     }
 }
