@@ -20,6 +20,7 @@ from pathlib import Path
 
 RUNNING, FOLDERS = [], []
 SEEN = None  # set to a function(what, exit status, objects) to hear of every command
+PRINTED = None  # set to a function(arguments, objects, objects on standard error) to hear of all JSON
 
 
 class Wrong(Exception):
@@ -140,6 +141,8 @@ class Node:
                 said = done.stdout[:9000] + done.stderr[:2000]
                 print(time.strftime("%T"), f"{self.name}$", *arguments, f"-> {done.returncode}\n{said}", file=trace)
         self.expect_within_limits(done.stdout + done.stderr)
+        if PRINTED and "--json" in arguments:
+            PRINTED(arguments, objects(done.stdout), objects(done.stderr))
         return done
 
     def expect_within_limits(self, text):

@@ -12,16 +12,16 @@ import Testing
 
     /// After a change of commands, keys or reports: QULOUD_WRITE_REFERENCE=1 scripts/test ReferenceTests
     private func isCurrent(_ name: String, _ text: String) throws {
-        let path = "\(Self.root)/docs/reference/\(name).md"
+        let path = "\(Self.root)/docs/reference/\(name)"
         if getenv("QULOUD_WRITE_REFERENCE") != nil { try Data(text.utf8).write(to: URL(filePath: path)) }
         let there = try String(contentsOfFile: path, encoding: .utf8)
         #expect(there == text, "\(path) is not current: QULOUD_WRITE_REFERENCE=1 scripts/test ReferenceTests")
     }
 
-    @Test func commandsAreCurrent() throws { try isCurrent("commands", Reference.commands()) }
-    @Test func configurationIsCurrent() throws { try isCurrent("configuration", Reference.configuration()) }
-    @Test func exitCodesAreCurrent() throws { try isCurrent("exit-codes", Reference.exitCodes()) }
-    @Test func outputIsCurrent() throws { try isCurrent("json", Reference.json(ReportFields(root: Self.root))) }
+    @Test func configurationIsCurrent() throws { try isCurrent("configuration.md", Reference.configuration()) }
+    @Test func outputIsCurrent() throws {
+        try isCurrent("output.schema.json", Reference.outputSchema(ReportFields(root: Self.root)))
+    }
 
     @Test func everyCommandSaysWhatItAnswers() {
         let told = Set(Reference.answers.compactMap { $0.command.split(separator: " ").first.map(String.init) })
@@ -35,7 +35,9 @@ import Testing
         let written = try JSONDecoder().decode([String: Double].self, from: Data(JSONLine.text(report).utf8))
         #expect(Set(fields.reports["ImportReport"]?.fields.map(\.name) ?? []) == Set(written.keys))
         for (command, types) in Reference.answers {
-            for type in types { #expect(fields.reports["\(type)"] != nil, "\(command): \(type) was not found") }
+            for type in types {
+                #expect(fields.reports[OutputSchema.element(of: "\(type)")] != nil, "\(command): \(type) was not found")
+            }
         }
     }
 }

@@ -1,13 +1,30 @@
 import QuloudCore
+import QuloudPresentation
 import QuloudServices
 
 /// docs/reference/events.md, made from the tables that the program works with.
 enum EventsPage {
     static var text: String {
         """
-        # Events and findings
+        # Findings, metrics and output
 
         <!-- Generated: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests -->
+
+        ## Exit codes
+
+        | Code | Meaning | Causes and remedies |
+        |---|---|---|
+        \(exitCodes)
+
+        ## JSON output
+
+        With `--json`, a command writes its result to standard output, one JSON value per line, and errors to standard
+        error as `{"error", "hint", "code"}`. The errors of [jobs](../spec/protocol/jobs.md#errors) and of
+        [rooms and tables](../spec/protocol/rooms.md#errors) also have a stable `name`.
+
+        [output.schema.json](output.schema.json) describes the fields of each command's report as a JSON Schema. The
+        Debian package installs it in `/usr/share/doc/quloud/docs/reference`. `quloud log query` and `quloud log tail`
+        print events as the [HTTP API](api.md#logs-databases-and-objects) does.
 
         ## Events
 
@@ -57,7 +74,12 @@ enum EventsPage {
         the hexadecimal HMAC-SHA-256 of `SECONDS`, a full stop and the body, keyed with the first line of that file.
         To prevent replays, reject requests that are more than a few minutes old.
 
+        \(MetricsPage.text)
         """
+    }
+
+    private static var exitCodes: String {
+        ExitStatus.all.map { "| \($0.code) | \($0.meaning) | \($0.details) |" }.joined(separator: "\n")
     }
 
     private static var events: String {

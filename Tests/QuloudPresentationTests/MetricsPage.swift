@@ -1,6 +1,6 @@
 import QuloudPresentation
 
-/// docs/reference/metrics.md, made from the table that the program works with.
+/// The last section of docs/reference/events.md, made from the table that the program works with.
 enum MetricsPage {
     static var text: String {
         let rows = Metric.allCases.map { metric in
@@ -8,9 +8,7 @@ enum MetricsPage {
             return "| `\(metric.rawValue)` | \(metric.kind.rawValue) | \(labels) | \(metric.help) |"
         }
         return """
-            # Metrics
-
-            <!-- Generated: QULOUD_WRITE_EXAMPLE=1 swift test --filter ReferenceTests -->
+            ## Metrics
 
             `quloud metrics` prints these metrics in the Prometheus text format. Timestamps are seconds since
             1970-01-01 UTC. Compute ages as `time() - …`, which stays correct even if the metrics come from a file

@@ -114,7 +114,7 @@ class Machine:
         return self.begins(line, r"quloud join (\S+) (\S+)", {"garden": name})
 
     def restores(self, original):
-        self.does("quloud restore --all --to DIR", {"DIR": "/srv/restored"})
+        self.does("quloud restore --all --to /", {"--to /": "--to /srv/restored"})
         return same(original, self.root / "srv/restored/home/ada/Documents")
 
     def recovers(self, words, line, meant={}):

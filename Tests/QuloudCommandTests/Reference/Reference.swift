@@ -16,24 +16,6 @@ import QuloudSharing
 
 /// Generates the documents in docs/reference from the program's own definitions.
 enum Reference {
-    static func commands() -> String {
-        var text = header(
-            "Commands",
-            "The same text is available from `quloud help` and in the manual pages, such as `man quloud-backup`.")
-        text += "```\n" + HelpCommand.fullText + "```\n"
-        for definition in CommandDefinition.all {
-            text += "\n## quloud \(definition.name)\n\n```\n\(definition.help)\n```\n"
-        }
-        return text
-    }
-
-    static func exitCodes() -> String {
-        var text = header("Exit codes", "Every command exits with one of these codes.")
-        text += "| Code | Meaning | Causes and remedies |\n|---|---|---|\n"
-        for status in ExitStatus.all { text += "| \(status.code) | \(status.meaning) | \(cell(status.details)) |\n" }
-        return text
-    }
-
     static func configuration() -> String {
         var text = header("Configuration", markdown(ConfigurationTemplate.introduction))
         for section in ConfigurationKey.shownSections {
@@ -68,7 +50,7 @@ enum Reference {
     static let answers: [(command: String, reports: [Any.Type])] = [
         ("init", [NewNode.self]), ("recover", [RecoverReport.self]), ("key list", [VaultReport.self]),
         ("key rotate", [RotateReport.self]), ("invite", [InviteReport.self, FriendReport.self]),
-        ("join", [NewNode.self]),
+        ("join", [NewNode.self]), ("join --recover", [RecoverReport.self]), ("friends remove", [FriendReport.self]),
         ("friends", [FriendsReport.self]), ("quota", [FriendReport.self]), ("leave", [LeaveReport.self]),
         ("holdings extend", [ExtensionReport.self]), ("holdings unlock", [UnlockReport.self]),
         ("hub status", [HubStatus.self]), ("hub offer", [HubStatus.self]), ("hub add", [HubStatus.self]),
@@ -83,19 +65,20 @@ enum Reference {
         ("config unset", [SettingReport.self]), ("config check", [ConfigurationCheckReport.self]),
         ("backup", [BackupReport.self]), ("backup --dry-run", [EstimateReport.self]),
         ("snapshots", [SnapshotReport.self]), ("ls", [EntryReport.self]),
-        ("find", [EntryReport.self, FindReport.self]),
+        ("find", [EntryReport.self]),
         ("stats", [StatisticsReport.self]), ("plan", [PlanReport.self]),
         ("convert", [ConversionReport.self, RotateReport.self]),
-        ("diff", [EntryReport.self, CompareReport.self]),
-        ("restore", [RestoreReport.self]), ("restore --dry-run", [RestorePreviewReport.self]),
+        ("diff", [EntryReport.self]),
+        ("restore", [RestoreReport.self]), ("restore --dry-run", [EntryReport.self, RestorePreviewReport.self]),
         ("database add", [DatabaseSet.self]),
         ("database list", [DatabaseReport.self]), ("database versions", [DatabaseVersionReport.self]),
         ("database restore", [DatabaseRestoreReport.self]), ("database drill", [DatabaseDrillReport.self]),
-        ("forget", [ForgetReport.self]),
+        ("forget", [ForgetReport.self]), ("forget --prune", [PruneReport.self]),
+        ("node retire", [DrainReport.self]),
         ("forget --policy", [ForgetByRuleReport.self]), ("undelete", [UndeleteReport.self]),
         ("rewrite", [RewriteReport.self]),
         ("restores", [UndoableRestore.self]), ("restores undo", [UndoReport.self]),
-        ("restore --delete --dry-run", [RestoreChangesReport.self]),
+        ("restore --delete --dry-run", [EntryReport.self, RestoreChangesReport.self]),
         ("prune", [PruneReport.self]), ("audit", [AuditReport.self]), ("audit --card", [CardReport.self]),
         ("accept", [AcceptReport.self]), ("friends lost", [DeclareLostReport.self]),
         ("strangers", [StrangerStatus.self]),
@@ -106,7 +89,8 @@ enum Reference {
         ("log append", [LogAppendReport.self]), ("log list", [LogReport.self]), ("log verify", [LogVerifyReport.self]),
         ("log prove", [LogProofReport.self]), ("log check", [ProvenEventReport.self]), ("log trim", [LogReport.self]),
         ("resume", [PauseReport.self]), ("status", [StatusReport.self]), ("page", [PageInvitation.self]),
-        ("events", [JournalEvent.self]), ("notify test", [NotifyTestReport.self]), ("holdings", [HoldingsReport.self]),
+        ("events", [[JournalEvent].self]), ("notify test", [[NotifyTestReport].self]),
+        ("holdings", [HoldingsReport.self]),
         ("scrub", [ScrubReport.self]), ("node drain", [DrainReport.self]), ("reload", [ReloadReport.self]),
         ("operations", [OperationReport.self]), ("operations pause", [RunningOperation.self]),
         ("operations resume", [RunningOperation.self]), ("operations cancel", [RunningOperation.self]),
@@ -141,61 +125,8 @@ enum Reference {
     /// Commands that print the requested content instead of a report.
     static let withoutReport: Set = ["dump", "mount", "metrics", "version", "completions", "help"]
 
-    static func json(_ fields: ReportFields) -> String {
-        var text = header(
-            "JSON output",
-            """
-            With `--json`, a command writes its result to standard output, one JSON object per line. Errors go to \
-            standard error as `{"error", "hint", "code"}`, where `code` is the [exit code](exit-codes.md). \
-            The [errors of jobs](../spec/protocol/jobs.md) also have `name`, `expected` and `found`. \
-            The [errors of rooms and tables](room-errors.md) also have `name` and `party`.
-
-            Fields whose names end in `At` are times in milliseconds since 1970-01-01 UTC. Names that end in \
-            `Seconds` or `Bytes` give the unit. Fields marked with ? may be missing. Later versions may add fields, \
-            so ignore any that you do not recognize.
-            """)
-        text += "| Command | Output |\n|---|---|\n"
-        var shown: [ReportFields.Report] = []
-        for (command, types) in answers {
-            let names = types.map { "\($0)" }
-            for report in names.flatMap(fields.family) where !shown.contains(report) { shown.append(report) }
-            text += "| `quloud \(command)` | \(names.map(link).joined(separator: ", then ")) |\n"
-        }
-        for report in shown {
-            text += "\n## \(report.name)\n\n"
-            if report.fields.isEmpty {
-                text += "This report has no fields; it only confirms success.\n"
-            } else {
-                text += "| Field | Type | Description |\n|---|---|---|\n"
-            }
-            for field in report.fields {
-                let type = fields.resolved(field.type, in: report.name).map(link) ?? kind(of: field.type)
-                let isList = field.type.hasPrefix("[") && !field.type.contains(":")
-                let mark = field.type.hasSuffix("?") ? "?" : ""
-                let meaning = cell(description(of: field))
-                text += "| `\(field.name)`\(mark) | \(isList ? "array of " : "")\(type) | \(meaning) |\n"
-            }
-        }
-        return text
-    }
-
-    /// The field's comment in JSON terms: a nil property is left out of the object.
-    private static func description(of field: ReportFields.Field) -> String {
-        let text = field.meaning.replacing("`nil`", with: "nil").replacing("nil", with: "missing")
-        return field.meaning.hasPrefix("nil") || field.meaning.hasPrefix("`nil`") ? "M" + text.dropFirst() : text
-    }
-
-    private static func link(_ report: String) -> String {
-        "[\(report)](#\(report.lowercased().filter { $0 != "." }))"
-    }
-
-    private static func kind(of type: String) -> String {
-        switch type.filter({ !"[]?".contains($0) }) {
-        case "Int", "Int64", "Int32", "UInt16", "UInt32", "UInt64", "Double": "number"
-        case "Bool": "boolean"
-        case let type where type.contains(":"): "object"
-        default: "string"
-        }
+    static func outputSchema(_ fields: ReportFields) throws -> String {
+        try OutputSchema(fields: fields).text(of: answers.map { ($0.command, $0.reports.map { "\($0)" }) })
     }
 
     private static func header(_ title: String, _ introduction: String) -> String {

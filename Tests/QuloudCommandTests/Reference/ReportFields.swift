@@ -14,17 +14,19 @@ struct ReportFields {
     }
 
     private(set) var reports: [String: Report] = [:]
+    /// "String" or "Int" for each enum that has raw values.
+    private var rawTypes: [String: String] = [:]
+
+    private static let reportFolders = [
+        "Storage/Core/Ports/", "Storage/Services/", "Storage/Runtime/", "Storage/Membership/", "Extensions/",
+        "App/Presentation/", "App/Configuration/", "App/Daemon/",
+    ]
 
     init(root: String) throws {
-        for folder in [
-            "Storage/Core/Ports", "Storage/Services", "Storage/Runtime", "Storage/Membership", "Extensions",
-            "App/Presentation",
-            "App/Configuration", "App/Daemon",
-        ] {
-            let sources = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources/\(folder)")
-            for file in sources.sorted() where file.hasSuffix(".swift") {
-                read(try String(contentsOfFile: "\(root)/Sources/\(folder)/\(file)", encoding: .utf8))
-            }
+        let files = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources")
+        for file in files.sorted() where file.hasSuffix(".swift") {
+            let source = try String(contentsOfFile: "\(root)/Sources/\(file)", encoding: .utf8)
+            read(source, hasReports: Self.reportFolders.contains(where: file.hasPrefix))
         }
     }
 
@@ -41,12 +43,21 @@ struct ReportFields {
 
     /// The report that a type names, as Swift looks for it: inside, then beside.
     func resolved(_ type: String, in report: String) -> String? {
-        let plain = type.filter { !"[]?".contains($0) }.split(separator: ":").last.map { $0.filter { $0 != " " } } ?? ""
-        let outer = report.split(separator: ".").first.map(String.init) ?? ""
-        return ["\(report).\(plain)", "\(outer).\(plain)", plain].first { reports[$0] != nil }
+        candidates(for: type, in: report).first { reports[$0] != nil }
     }
 
-    private mutating func read(_ source: String) {
+    /// The same for an enum: the type of its raw values.
+    func rawType(of type: String, in report: String) -> String? {
+        candidates(for: type, in: report).compactMap { rawTypes[$0] }.first
+    }
+
+    private func candidates(for type: String, in report: String) -> [String] {
+        let plain = type.filter { !"[]?".contains($0) }.split(separator: ":").last.map { $0.filter { $0 != " " } } ?? ""
+        let outer = report.split(separator: ".").first.map(String.init) ?? ""
+        return ["\(report).\(plain)", "\(outer).\(plain)", plain]
+    }
+
+    private mutating func read(_ source: String, hasReports: Bool) {
         var types: [(name: String, indent: Int)] = []
         var comment: [Substring] = []
         for line in source.split(separator: "\n") {
@@ -60,13 +71,18 @@ struct ReportFields {
             while let last = types.last, indent <= last.indent { types.removeLast() }
             let words = text.split(whereSeparator: { " :<".contains($0) }).map(String.init)
             if let keyword = words.firstIndex(where: ["struct", "enum", "class", "extension"].contains),
-                text.hasSuffix("{") || text.hasSuffix("{}"), words.count > keyword + 1
+                text.hasSuffix("{") || text.hasSuffix("}"), words.count > keyword + 1
             {
                 types.append(((types.last.map { $0.name + "." } ?? "") + words[keyword + 1], indent))
-                if words[keyword] == "struct", text.contains("Codable") || text.contains("Encodable") {
+                if words[keyword] == "enum", let raw = ["String", "Int"].first(where: { text.contains(": \($0),") }) {
+                    rawTypes[types[types.count - 1].name] = raw
+                }
+                if hasReports, words[keyword] == "struct", text.contains("Codable") || text.contains("Encodable") {
                     reports[types[types.count - 1].name] = Report(name: types[types.count - 1].name)
                 }
-            } else if let type = types.last, indent == type.indent + 4, let field = Self.field(text, comment) {
+            } else if hasReports, let type = types.last, indent == type.indent + 4,
+                let field = Self.field(text, comment)
+            {
                 reports[type.name]?.fields.append(field)
             }
         }
@@ -80,9 +96,14 @@ struct ReportFields {
         let parts = text.dropFirst(start.count).split(separator: "=", maxSplits: 1)
         let declared = parts[0].split(separator: ":", maxSplits: 1).map { $0.trimmed }
         let initial = parts.count > 1 ? parts[1].trimmed : ""
-        let type =
-            declared.count > 1 ? declared[1] : Int(initial) != nil ? "Int" : initial == "false" ? "Bool" : "String"
+        let type = declared.count > 1 ? declared[1] : inferredType(of: initial)
         return Field(name: declared[0], type: type, meaning: comment.joined(separator: " "))
+    }
+
+    private static func inferredType(of initial: String) -> String {
+        if initial.first?.isNumber == true { return initial.contains(".") ? "Double" : "Int" }
+        if initial.first == "\"" { return "String" }
+        return ["true", "false"].contains(initial) ? "Bool" : String(initial.prefix { $0 != "(" })
     }
 }
 

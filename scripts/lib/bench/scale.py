@@ -71,7 +71,7 @@ def sizes(text: str) -> list[int]:
 
 
 def main(options: argparse.Namespace, facts: dict[str, Any]) -> int:
-    """Prints the table of docs/reference/capacity.md. Returns 1 if a size could not be measured."""
+    """Prints the table of docs/reference/performance.md. Returns 1 if a size could not be measured."""
     columns: dict[int, Figures] = {}
     try:
         if counter("/proc/meminfo", "MemAvailable") * 1024 < (needed := options.members[-1] * MEMBER_BYTES):

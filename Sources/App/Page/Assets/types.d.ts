@@ -1,4 +1,4 @@
-// The parts of the API's answers that the web UI reads. docs/reference/json.md has all fields.
+// The parts of the API's answers that the web UI reads. docs/reference/output.schema.json has all fields.
 
 type Child = Node | string | number | false | null | undefined | Child[];
 type Props = Record<string, string | number | boolean | undefined | ((event: Event) => unknown)>;

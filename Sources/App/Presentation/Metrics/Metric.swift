@@ -1,4 +1,4 @@
-/// A metric of a node, as Prometheus and its like read it. `all` is the only table of them: what a node answers, docs/reference/metrics.md
+/// A metric of a node, as Prometheus and its like read it. `all` is the only table of them: what a node answers, docs/reference/events.md
 /// and the dashboard follow from it.
 package enum Metric: String, Sendable, CaseIterable {
     case info = "quloud_info"

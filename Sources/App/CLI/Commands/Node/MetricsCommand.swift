@@ -13,7 +13,7 @@ struct MetricsCommand: Command {
             Usage: quloud metrics [options]
 
             Prints metrics in the Prometheus text format: the times of the last backups, audits and drills,
-            what each holder stores, and current problems. docs/reference/metrics.md describes each metric.
+            what each holder stores, and current problems. docs/reference/events.md describes each metric.
 
             Examples:
               quloud metrics
