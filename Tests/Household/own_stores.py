@@ -371,6 +371,7 @@ def friends(internet):
         parcel = Disk(internet, "parcel")
         parcel.plug(hub, "/mnt/parcel")
         hub.sudo("quloud holdings export nobody /mnt/parcel", 10)
+        hub.sudo("quloud holdings export garden /var/lib", 2).says("is a node's data directory")
         report = hub.json("quloud holdings export garden /mnt/parcel")[-1]
         held = next(one for one in hub.json("quloud holdings")[0]["members"] if one.get("name") == "garden")
         expect(report["bytes"] == held["storedBytes"], f"the disk has garden's chunks and no others: {report} {held}")

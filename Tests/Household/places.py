@@ -143,7 +143,7 @@ def story(internet):
             nas.sudo(f"quloud init --data-dir /media/{disk}/quloud {options}")
             shell(f"chown -R 1234:1234 /media/{disk}")
             before = state(nas, f"/media/{disk}")
-            for line in f"export /media/{disk} /srv/app", f"holdings export nobody /media/{disk}", f"import /media/{disk}":
+            for line in f"export /media/{disk} /srv/app", f"import /media/{disk}":
                 nas.sudo(f"quloud {line}", 2).says("is a node's data directory")
             expect(state(nas, f"/media/{disk}") == before, "nothing has changed")
 
