@@ -32,9 +32,9 @@ package final class S3Medium: BucketMedium {
         return id.map { NodeID($0.value) }
     }
 
-    /// Whether a store was here once, and is hidden by delete markers.
-    package func hasDeletedStore() async -> Bool {
-        (try? await client.versions(in: "format"))?.versions.isEmpty == false
+    /// Whether a store was here once, and is hidden by delete markers; nil if the versions cannot be listed.
+    package func hasDeletedStore() async -> Bool? {
+        (try? await client.versions(in: "format")).map { !$0.versions.isEmpty }
     }
 
     package func writeObstacle() -> String? { asOf == nil ? nil : "it is read as it was in the past" }

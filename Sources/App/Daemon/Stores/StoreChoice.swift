@@ -83,7 +83,8 @@ package struct StoreChoice: Sendable, Equatable {
     }
 
     private func nothing(in medium: any StoreMedium) async -> Failure {
-        if let bucket = medium as? S3Medium, await bucket.hasDeletedStore() {
+        let wasDeleted = await (medium as? S3Medium)?.hasDeletedStore()
+        if wasDeleted == true {
             return Failure(
                 .notFound,
                 store.asOf > 0
@@ -91,10 +92,12 @@ package struct StoreChoice: Sendable, Equatable {
                     : "the store in \(store.place) was deleted, but the bucket has its old versions",
                 hint: "use --as-of TIME, with a time after the last good backup and before the damage")
         }
+        let doubt = "; the node cannot list old versions, so if it was deleted, allow the key s3:ListBucketVersions"
         return Failure(
             .notFound, "there is no store in \(store.place)",
             hint: store.site.isBucket
                 ? "check the bucket's name and the prefix; in a copy of a disk, that ends in /\(DiskMedium.folderName)"
+                    + (wasDeleted == nil ? doubt : "")
                 : "mount the disk, and name the folder that contains \(DiskMedium.folderName)")
     }
 
