@@ -17,16 +17,18 @@ struct ReportFields {
     /// "String" or "Int" for each enum that has raw values.
     private var rawTypes: [String: String] = [:]
 
+    /// Where two types have one name, the one in these folders counts.
     private static let reportFolders = [
         "Storage/Core/Ports/", "Storage/Services/", "Storage/Runtime/", "Storage/Membership/", "Extensions/",
         "App/Presentation/", "App/Configuration/", "App/Daemon/",
     ]
 
     init(root: String) throws {
-        let files = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources")
-        for file in files.sorted() where file.hasSuffix(".swift") {
-            let source = try String(contentsOfFile: "\(root)/Sources/\(file)", encoding: .utf8)
-            read(source, hasReports: Self.reportFolders.contains(where: file.hasPrefix))
+        let files = try FileManager.default.subpathsOfDirectory(atPath: "\(root)/Sources").sorted()
+        let preferred = files.filter { file in Self.reportFolders.contains(where: file.hasPrefix) }
+        let others = files.filter { file in !Self.reportFolders.contains(where: file.hasPrefix) }
+        for file in others + preferred where file.hasSuffix(".swift") {
+            read(try String(contentsOfFile: "\(root)/Sources/\(file)", encoding: .utf8))
         }
     }
 
@@ -57,7 +59,7 @@ struct ReportFields {
         return ["\(report).\(plain)", "\(outer).\(plain)", plain]
     }
 
-    private mutating func read(_ source: String, hasReports: Bool) {
+    private mutating func read(_ source: String) {
         var types: [(name: String, indent: Int)] = []
         var comment: [Substring] = []
         for line in source.split(separator: "\n") {
@@ -77,10 +79,10 @@ struct ReportFields {
                 if words[keyword] == "enum", let raw = ["String", "Int"].first(where: { text.contains(": \($0),") }) {
                     rawTypes[types[types.count - 1].name] = raw
                 }
-                if hasReports, words[keyword] == "struct", text.contains("Codable") || text.contains("Encodable") {
+                if words[keyword] == "struct", text.contains("Codable") || text.contains("Encodable") {
                     reports[types[types.count - 1].name] = Report(name: types[types.count - 1].name)
                 }
-            } else if hasReports, let type = types.last, indent == type.indent + 4,
+            } else if let type = types.last, indent == type.indent + 4,
                 let field = Self.field(text, comment)
             {
                 reports[type.name]?.fields.append(field)
