@@ -159,6 +159,27 @@ extension SystemTests {
             }
         }
 
+        /// Here the attacker is a holder, and has no key of the owner's.
+        @Test func aHeadThatTheOwnerDidNotSignStopsNoBackup() async throws {
+            try await withOwner { world, holder, owner in
+                _ = try await backUp(owner, number: 1)
+                let (keys, now) = (holder.keys, world.time.now)
+                let other = try self.owner(66, in: world).context.keys
+                for key in [owner.context.keys.headKey, other.headKey] {
+                    let fake = CatalogHead(key: key, sequence: 99, previous: Bytes32(), issued: now, sealedContent: [1])
+                    let held = HeadHeld(node: keys.id, time: now, head: fake.signed(by: other.head), earlier: [])
+                    holder.cheat.withLock { cheat in
+                        cheat = { question, honest in
+                            let isAsked = (try? OpenRequest.parse(question.request, as: .headGet)) != nil
+                            guard isAsked else { return await honest(question) }
+                            return held.signed(by: keys.identity, request: SHA256.hash(question.request))
+                        }
+                    }
+                    #expect(try await owner.backup().isProtected)
+                }
+            }
+        }
+
         @Test func aPhraseThatTheIntruderReplacedStillRecovers() async throws {
             try await withOwner { world, _, owner in
                 let snapshot = try await backUp(owner, number: 1)

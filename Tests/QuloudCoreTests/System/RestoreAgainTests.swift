@@ -141,6 +141,26 @@ extension SystemTests {
         }
 
         /// A large file whose last chunks did not come goes on from those that did.
+        @Test func wrongBytesInAPartialFileAreFetchedAgain() async throws {
+            try await withBackup { tree in
+                tree.write("/home/large", testBytes(2_000_000, seed: 5))
+            } _: { bench in
+                var planted = testBytes(2_000_000, seed: 5)
+                planted[1_000_000] ^= 1
+                do {
+                    let tree = bench.target.restoring(into: "/out")
+                    _ = try await tree.makeDirectory(try #require(TreePath(Array("home".utf8))))
+                    let path = try #require(TreePath(Array("home/large".utf8)))
+                    let part = try await tree.makeFile(path, size: 2_000_000, continuing: nil)
+                    try await part.write(planted, from: 0, count: planted.count, at: 0)
+                }
+                let whole = try await bench.restore(counting: bench.count(), into: InMemoryTree())
+                let resumed = try await bench.restore(counting: bench.count())
+                #expect(resumed.fetched < whole.fetched, "the rest of the part is used")
+                #expect(bench.found["home/large"]?.content == bench.owner.original["home/large"]?.content)
+            }
+        }
+
         @Test func anInterruptedFileGoesOnFromWhatCame() async throws {
             try await withBackup { tree in
                 tree.write("/home/large", testBytes(6_000_000, seed: 5))
