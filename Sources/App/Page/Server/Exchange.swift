@@ -44,7 +44,7 @@ final class Exchange {
     ) -> MHD_Result {
         guard hasBegun else {
             hasBegun = true
-            return screen(method, Self.headers(of: connection)).map { send($0, to: connection) } ?? .YES
+            return screen(method, on: connection).map { send($0, to: connection) } ?? .YES
         }
         guard part.isEmpty else {
             // Of a body that did not say how long it is.
@@ -63,8 +63,10 @@ final class Exchange {
     }
 
     /// Prepares for the body, or returns the refusal.
-    private func screen(_ method: String, _ headers: [String: String]) -> HTTPResponse? {
+    private func screen(_ method: String, on connection: OpaquePointer) -> HTTPResponse? {
+        let headers = Self.headers(of: connection)
         let head = HTTPRequest.Method(rawValue: method).flatMap { HTTPRequest($0, target, headers: headers) }
+        defer { server.connections.note(connection, isProved: token != nil || head.map(server.isProved) == true) }
         var folder: String?
         switch head.map(server.screen) {
         case .refuse(let response): return response

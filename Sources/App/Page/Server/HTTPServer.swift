@@ -25,54 +25,40 @@ final class HTTPServer: Sendable {
     }
 
     static let bodyMax = 64 << 10
-    private static let connectionsMax: UInt32 = 64
     /// For whoever does not say all that it wants to say, in seconds.
     static let patience: UInt32 = 15
     /// While an answer is made and read: holders may take their time.
     static let longPatience: UInt32 = 900
-    private static let headMax = 32 << 10
 
     let answer: Handler
     let screen: Screen
+    /// Whether a request's head shows a login. A limited token that `screen` finds counts too.
+    let isProved: @Sendable (HTTPRequest) -> Bool
+    let hasTLS: Bool
+    let connections = ConnectionTable()
     private let tasks = Mutex<(next: Int, running: [Int: Task<Void, Never>], isClosed: Bool)>((0, [:], false))
     // SAFETY: set once, before anybody else has this object; libmicrohttpd may be stopped from any thread.
     private nonisolated(unsafe) var daemon: OpaquePointer?
     private static let stopping = BlockingPool(label: "quloud.page.stop", width: 1)
 
     /// - Parameter listening: a socket that listens; closed with the server, or when it cannot start.
-    init(_ listening: FileDescriptor, tls: TLS? = nil, screen: @escaping Screen, answer: @escaping Handler)
+    init(
+        _ listening: FileDescriptor, tls: TLS? = nil, isProved: @escaping @Sendable (HTTPRequest) -> Bool,
+        screen: @escaping Screen, answer: @escaping Handler
+    )
         throws(Failure)
     {
         (self.screen, self.answer) = (screen, answer)
-        var http = quloud_http()
-        (http.connections, http.patience, http.memory) = (Self.connectionsMax, Self.patience, Self.headMax)
-        // The server's threads end before `stop` returns, and whoever starts one stops it.
-        http.context = Unmanaged.passUnretained(self).toOpaque()
-        http.begin = { server, target, _ in Exchange.begin(server, target) }
-        http.handle = { _, connection, _, method, _, body, size, exchange in
-            Exchange.handle(exchange, connection, method, body, size)
-        }
-        http.completed = { _, connection, exchange, _ in Exchange.end(exchange, connection) }
-        http.greet = { PlainRequest.redirect(on: $0) }
-        http.listening = dup(listening.number)
-        _ = fcntl(http.listening, F_SETFD, FD_CLOEXEC)
-        daemon = Self.start(&http, tls)
+        self.isProved = isProved
+        hasTLS = tls != nil
+        let socket = fcntl(listening.number, F_DUPFD_CLOEXEC, 0)
+        daemon = socket < 0 ? nil : startLibrary(on: socket, tls)
         guard daemon != nil else {
-            close(http.listening)
+            close(socket)
             throw Failure(
                 .failed, "cannot start the web UI",
                 hint: tls == nil
                     ? "see the daemon log for details" : "check that [page] tls_key_file matches tls_cert_file")
-        }
-    }
-
-    private static func start(_ http: inout quloud_http, _ tls: TLS?) -> OpaquePointer? {
-        guard let tls else { return quloud_http_start(&http) }
-        return tls.certificate.withCString { certificate in
-            tls.key.withCString { key in
-                (http.certificate, http.key) = (certificate, key)
-                return quloud_http_start(&http)
-            }
         }
     }
 

@@ -16,7 +16,7 @@ package final class PageServer: Sendable {
         on listening: FileDescriptor, at door: PageService.Door, certificate: (chain: String, key: String)? = nil
     ) throws(Failure) {
         let tls = certificate.map { HTTPServer.TLS(certificate: $0.chain, key: $0.key) }
-        let server = try HTTPServer(listening, tls: tls) { [service] in
+        let server = try HTTPServer(listening, tls: tls, isProved: service.showsLogin) { [service] in
             // `answer` refuses what the door does not let through.
             door.rule.complaint(about: $0) == nil ? service.screen($0) : .read(bodyMax: HTTPServer.bodyMax, nil)
         } answer: { [service] in

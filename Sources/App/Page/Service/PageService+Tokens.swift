@@ -26,6 +26,12 @@ extension PageService {
         return .read(bodyMax: route.bodyMax, request.token)
     }
 
+    /// A download has its ticket in place of a session.
+    @Sendable func showsLogin(_ head: HTTPRequest) -> Bool {
+        guard head.place.count == 2, head.place[0] == "download" else { return hasFullAccess(head) }
+        return access.download(for: head.place[1]) != nil
+    }
+
     /// nil if the request may use the route.
     func refusal(of request: HTTPRequest, to route: DataRoute) -> HTTPResponse? {
         if request.token?.permits(route) == true || hasFullAccess(request) {
