@@ -75,10 +75,15 @@ def write(image: Path, root: Path, dockerfile: str, architecture: str, version: 
     }))
     manifest = blob("manifest.v1+json", encoded(
         {"schemaVersion": 2, "mediaType": f"{MEDIA}.manifest.v1+json", "config": config, "layers": [layer]}))
-    names = {"org.opencontainers.image.ref.name": "quloud:latest"}
+    # Docker's containerd store finds an image only by its full name. With that name alone, Podman would go on running
+    # the localhost/quloud of an earlier release.
+    names = [
+        {"io.containerd.image.name": "localhost/quloud:latest"},
+        {"io.containerd.image.name": "docker.io/library/quloud:latest", "org.opencontainers.image.ref.name": "quloud:latest"},
+    ]
     files["oci-layout"] = encoded({"imageLayoutVersion": "1.0.0"})
-    files["index.json"] = encoded({"schemaVersion": 2, "manifests": [manifest | {"annotations": names}]})
-    # Docker before version 25 reads only this.
+    files["index.json"] = encoded({"schemaVersion": 2, "manifests": [manifest | {"annotations": one} for one in names]})
+    # Docker's classic store reads only this, and so does Podman if the index has two entries.
     files["manifest.json"] = encoded([{"Config": path(config), "RepoTags": ["quloud:latest"], "Layers": [path(layer)]}])
     with tarfile.open(image, "w", format=tarfile.GNU_FORMAT) as archive:
         for name, content in sorted(files.items()):
