@@ -31,6 +31,7 @@ SHORT_RECORDS = "db7b956.tar.gz", "db7b956-stores.tar.gz", "db7b956.txt"
 OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
     "ArchiveTests": "Package/archive.py", "ImageTests": "Package/image.py",
+    "ImageNameTests": "Package/image_names.py", "MailTests": "Text/mail.py", "UserTextStory": "Text/user_text.py",
     "BuildCacheTests": "Scripts/build_cache_tests.py", "RunnerTests": "Scripts/runner_tests.py",
     "LintTests": "Scripts/lint_tests.py", "ManualPageTests": "Package/manual_pages.py",
 }
