@@ -17,6 +17,7 @@ import time
 
 import steps
 from fleet import check
+from user import User
 
 LAN, USER, PASSWORD = "192.0.2.5", b"ada@example.org", b"p4ss word"
 
@@ -150,6 +151,21 @@ def a_relay_without_tls_must_be_allowed(nodes, _):
             check(not complaint(nodes) and len(server.inbox) == 1, "once it is allowed, it gets the message")
 
 
+def the_web_ui_offers_such_a_relay(nodes, _):
+    with MailServer() as server, User() as browser:
+        browser.open(nodes.link())
+        browser.press("Settings")
+        browser.press("Add a notification")
+        browser.choose("Kind", "Email")
+        browser.choose("Send through", "A relay")
+        for label, text in ("Email address", "ada@example.org"), ("Server", LAN), ("Port", server.server_address[1]):
+            browser.type(label, text)
+        browser.press("Add")
+        browser.sees("The test message was sent")
+        check(len(server.inbox) == 1, "the web UI's relay gets the test message")
+    nodes.ada("notify", "remove", "mail")
+
+
 @contextlib.contextmanager
 def webhook(nodes, path):
     with http.server.ThreadingHTTPServer((LAN, 0), Webhook) as server:
@@ -188,5 +204,6 @@ if __name__ == "__main__":
         os.execvpe("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv], os.environ | {"QULOUD_TEST_IS_INSIDE": "1"})
     subprocess.run(f"ip link set lo up && ip address add {LAN}/32 dev lo", shell=True, check=True)
     steps.play(prepare, [
-        a_login_with_a_password_is_chosen, a_refusal_names_its_cause, a_relay_without_tls_must_be_allowed, a_slow_server_is_waited_for,
-        a_webhook_that_hangs_up_was_reached, the_wait_for_a_server_can_be_interrupted])
+        a_login_with_a_password_is_chosen, a_refusal_names_its_cause, a_relay_without_tls_must_be_allowed,
+        the_web_ui_offers_such_a_relay, a_slow_server_is_waited_for, a_webhook_that_hangs_up_was_reached,
+        the_wait_for_a_server_can_be_interrupted])

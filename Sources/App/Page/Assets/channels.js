@@ -9,6 +9,8 @@ import { redraw } from "./state.js";
 /** @typedef {import("./forms.js").Answers} Answers */
 
 const KINDS = [["ntfy", "ntfy"], ["mail", "Email"], ["gotify", "Gotify"], ["webhook", "Webhook"], ["ping", "Health check ping"]];
+/** @type {Record<string, number>} */
+const MAIL_PORTS = { smtp: 587, smtps: 465, relay: 25 };
 
 /** @type {() => Child} */
 function mailFields() {
@@ -28,7 +30,7 @@ function mailFields() {
 function serverValues(answers) {
   const [route, server] = [answers.text("route"), answers.text("server")];
   if (!server) return {};
-  const port = answers.text("port") || { smtp: 587, smtps: 465, relay: 25 }[route];
+  const port = answers.text("port") || MAIL_PORTS[route];
   const sender = { mail_from: [answers.text("from")].filter(Boolean) };
   if (route === "relay") return { smtp: [`smtp://${server}:${port}`], smtp_tls: ["false"], ...sender };
   return { smtp: [`${route}://${server}:${port}`], smtp_user: [answers.text("user")].filter(Boolean), ...sender };
