@@ -73,8 +73,8 @@ package struct LogService: Sendable {
     @discardableResult
     package func keepLogs(only names: Set<LogName>? = nil, observer: @escaping Observer) async throws -> Int? {
         let logs = try requiredLogs()
-        let keeper = LogKeeper(context.forNewWork(), logs.spool, logs.rules)
-        if names == nil, try await !keeper.isDue() { return nil }
+        if names == nil, try await !LogKeeper(context, logs.spool, logs.rules).isDue() { return nil }
+        let keeper = LogKeeper(await context.forNewWork().makingDoWithStores(), logs.spool, logs.rules)
         try await logs.sender.enter(1)
         defer { logs.sender.leave(1) }
         // Beside a backup, however long that takes.

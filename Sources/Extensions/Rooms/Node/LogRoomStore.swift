@@ -18,6 +18,8 @@ struct LogRoomStore: RoomStore {
     /// Of an entry, in one event.
     private static let partSize = 128 << 10
     private static let uploadPatience: Duration = .seconds(120)
+    /// Enough for a restart of the broker.
+    private static let outagePatience: Duration = .seconds(15)
 
     let owner: OwnerService
     /// Called after each append to a room's log.
@@ -81,12 +83,27 @@ struct LogRoomStore: RoomStore {
 
     func upload(_ log: String) async throws {
         let name = try LogName(log)
-        let done: Void? = try await owner.context.time.limit(Self.uploadPatience) {
-            try await logs.upload([name])
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await logs.upload([name]) }
+            group.addTask { throw try await endOfPatience() }
+            defer { group.cancelAll() }
+            try await group.next()
         }
-        guard done != nil else {
-            throw Failure(.partly, "the holders did not take it in time", hint: "check `quloud status`, then try again")
+    }
+
+    /// A member that asks over a link should not wait for minutes to learn that the broker is off.
+    private func endOfPatience() async throws -> Failure {
+        let time = owner.context.time
+        let start = time.uptime
+        var workedAt = start
+        while time.uptime - start < Self.uploadPatience {
+            try await time.sleep(for: .seconds(1))
+            if !owner.context.broker.isAway { workedAt = time.uptime }
+            guard time.uptime - workedAt < Self.outagePatience else {
+                return Failure(.fabricUnreachable, "the broker is unreachable", hint: "try again when it is back")
+            }
         }
+        return Failure(.partly, "the holders did not take it in time", hint: "check `quloud status`, then try again")
     }
 
     private func open(_ sealed: [UInt8], in log: String, with keys: [SecretBytes]) throws(Failure) -> [UInt8] {

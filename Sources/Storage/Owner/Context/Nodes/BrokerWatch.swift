@@ -26,6 +26,9 @@ package final class BrokerWatch: Sendable {
     /// True while some call is refused.
     package var isInTrouble: Bool { state.withLock { $0.refused > 0 } }
 
+    /// The same, unless the broker is only full, and so still passes chunks on.
+    package var isAway: Bool { state.withLock { $0.refused > 0 && $0.wasAway } }
+
     /// How often the broker has come to work again: what was under way there may be lost.
     package var mended: Int { state.withLock(\.mended) }
 
