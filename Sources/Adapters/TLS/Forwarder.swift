@@ -44,8 +44,8 @@ package final class Forwarder: Sendable {
         /// Gets the port that the server sees, and a way to end the connection. nil suits only a server that ends every
         /// connection without a login by itself.
         package var pass: @Sendable (UInt16, _ close: @escaping @Sendable () -> Void) -> Pass? = { _, _ in nil }
-        /// Each takes two descriptors, and the node needs a quarter of those for its own work.
-        package var connectionsMax: @Sendable () -> Int = { min(4096, Int(getdtablesize()) / 8 * 3) }
+        /// Each takes two descriptors, and the node needs some for its own work: 300 for a holder's store alone.
+        package var connectionsMax: @Sendable () -> Int = { min(4096, max(32, (DescriptorLimit.current - 768) / 2)) }
         /// Gets each connection that has made room for a new one, or nil if there was none for the new one.
         package var dropped: @Sendable (Occupant?) -> Void = { _ in }
         /// Gets an error once, until a connection is accepted again.
@@ -63,6 +63,7 @@ package final class Forwarder: Sendable {
     package init(
         host: String, port: UInt16, to server: Endpoint, up: Meter, down: Meter, handlers: Handlers
     ) throws(Errno) {
+        DescriptorLimit.raise(to: 16_384)
         let socket = try Forwarder.bind(host: host, port: port)
         // libnats cannot limit the segments of its connections.
         try socket.limitSegments()

@@ -5,7 +5,7 @@ extension BrokerCrowd {
     var finding: Finding {
         let hint =
             source.map { "most connections without a login come from \(SafeText.line($0)); block it in your firewall" }
-            ?? "the port takes 4,096 connections if the node may open 11,000 files; raise `ulimit -n` if that is "
+            ?? "the port takes 4,096 connections if the node may open 9,000 files; raise `ulimit -Hn` if that is "
             + "lower, and otherwise remove members or strangers"
         guard turnedAway > 0 else {
             return Finding(
