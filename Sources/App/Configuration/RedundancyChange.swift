@@ -45,6 +45,7 @@ package struct RedundancyChange: Sendable, Equatable {
             text += ", which uploads and stores up to \(Wording.bytes(storedBytes * Int64(new - old))) more"
         }
         guard !conversions.isEmpty else { return text }
-        return text + "; to erasure-code that data instead, run \(Wording.enumeration(conversions)) right afterwards"
+        return text
+            + "; to erasure-code that data instead, run \(conversions.joined(separator: " and ")) right afterwards"
     }
 }
