@@ -37,6 +37,7 @@ final class ChunkOffers: Sendable {
     private static let lately: Duration = .seconds(20)
 
     private let state = Mutex(State())
+    private let closings = Latest(0)
 
     subscript(place: Place) -> Offer? { state.withLock { $0.offers[place] } }
 
@@ -71,6 +72,23 @@ final class ChunkOffers: Sendable {
         state.withLock { state in
             state.offers = state.offers.filter { $0.key.mailbox != mailbox }
             state.limits[mailbox] = nil
+        }
+        closings.update { $0 += 1 }
+    }
+
+    /// Runs `upload`, and cancels it if the chunk's mailbox is closed first. Returns whether it ran to its end.
+    func whileOffered(_ place: Place, _ upload: @escaping @Sendable () async -> Void) async -> Bool {
+        await withTaskGroup(of: Bool.self) { group in
+            group.addTask {
+                await upload()
+                return true
+            }
+            group.addTask {
+                try? await self.closings.wait { _ in self[place] == nil }
+                return false
+            }
+            defer { group.cancelAll() }
+            return await group.next() == true
         }
     }
 

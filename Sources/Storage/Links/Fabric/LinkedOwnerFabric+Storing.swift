@@ -118,10 +118,13 @@ extension LinkedOwnerFabric {
             if way == .relay, (try? await putOnRelay(place)) != nil, offers[place]?.isOnRelay == true {
                 return await session.respond(.directions(.relay), to: id)
             }
-            if !session.isLocal {
+            guard !session.isLocal else { return await session.respond(.answer(sealed), to: id) }
+            // On a slow line, the chunks of a run that has ended would hold up the next run for minutes.
+            let isSent = await offers.whileOffered(place) { [self] in
                 do { try await pass(sealed.count, in: place.mailbox) } catch { return }
+                await session.respond(.answer(sealed), to: id)
             }
-            await session.respond(.answer(sealed), to: id)
+            if !isSent, !Task.isCancelled { await session.respond(.directions(.unknown), to: id) }
         }
     }
 }
