@@ -27,6 +27,7 @@ import disasters
 import discovery
 import extensions
 import getting_started
+import identities
 import job_faults
 import jobs
 import lifetime
@@ -39,6 +40,7 @@ import places
 import poor_paths
 import programs
 import questions
+import quotas
 import restore_helper
 import rooms
 import routers
@@ -60,7 +62,7 @@ STORIES = {
     "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
-    **extensions.STORIES,
+    **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
