@@ -48,7 +48,7 @@ def pseudonyms(internet):
 
     def another_setting_ends_no_pseudonym():
         ghost.sudo("quloud config set strangers.pseudonymous false")
-        code = hub.json("quloud invite ada")[0]["code"]
+        code = hub.json("quloud invite eva")[0]["code"]
         ghost.sudo(f"quloud join hub.example {code}", 2).says("pseudonymous")
 
     def a_pseudonym_of_the_previous_release_is_known_by_its_settings():

@@ -66,7 +66,7 @@ def members(internet):
         joined = garden.sudo(f"quloud join hub.example {code} --quorum 1")
         readme.start(garden)
         invited.says("garden has no quota.*--quota 50MiB")
-        joined.says("holder.grant")
+        joined.says("gives each a quota")
         expect(quota_of("garden") is None, "a script that knows nothing of quotas gets none")
 
     def a_lowered_capacity_says_how_to_meet_it():

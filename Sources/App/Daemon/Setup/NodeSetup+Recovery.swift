@@ -49,6 +49,13 @@ extension NodeSetup {
         try PseudonymRefusal.check(isPseudonym: isPseudonym, recoveredWith: configuration, isRescue: !rescuers.isEmpty)
     }
 
+    /// Also if the saved settings could not be read.
+    func keepPseudonymous() throws {
+        guard !configuration.strangers.isPseudonymous else { return }
+        let flag = ConfigurationOverride(key: "strangers.pseudonymous", value: "true", flag: "recover")
+        try ConfigurationEdit.set([flag], in: file)
+    }
+
     /// Strangers learn from a recovery what it looks for, so they are asked only for an owner that has stored with them.
     /// - Parameter isMarked: the phrase is a pseudonym's. For any other, only the saved settings tell.
     func rebuild(_ request: RecoverRequest, isMarked: Bool, logger: Logger, emit: @escaping Emit) async throws -> (

@@ -166,10 +166,7 @@ struct NodeSetup: Sendable {
             let strangers = overriding.filter { $0.key == "strangers.store" }
             if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
             try inherit(estate, isNewMachine: aside == nil, becomesHost: gathersFriends, &report, emit: emit)
-            if isPseudonym, !configuration.strangers.isPseudonymous {
-                let flag = ConfigurationOverride(key: "strangers.pseudonymous", value: "true", flag: "recover")
-                try ConfigurationEdit.set([flag], in: file)
-            }
+            if isPseudonym { try keepPseudonymous() }
             try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {

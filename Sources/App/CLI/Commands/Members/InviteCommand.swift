@@ -33,7 +33,7 @@ struct InviteCommand: Command {
                                   not wait. Anyone who has it can join, so send it as you would a password
               --qr                also show the code as a QR code
               --for DURATION      how long the invitation is valid, 10s to 90d (alias: --valid-for)
-              --quota SIZE        how much the new member may store on this node (default: [holder] grant).
+              --quota SIZE        how much the new member may store on this node (default: [holder] quota).
                                   Without either, it may fill the whole capacity, and a quota is proposed
               --replace           replace the lost machine NAME. When the new machine joins, it takes over the
                                   name and quota, and the replicas on the old one no longer count

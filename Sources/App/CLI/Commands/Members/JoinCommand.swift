@@ -145,7 +145,7 @@ struct JoinCommand: Command {
         if case .invitation = ticket, found.configuration.holder.enabled, found.configuration.holder.grant == 0 {
             session.output.note(
                 "any member may fill the \(HumanText.bytes(found.configuration.holder.capacity)) that this node offers; "
-                    + "`quloud config set holder.grant SIZE` gives each a quota")
+                    + "`quloud config set holder.quota SIZE` gives each a quota")
         }
         // A node that runs goes over to the new broker.
         try await session.reload()

@@ -11,7 +11,8 @@ extension InviteReport {
         if let quotaBytes { return "\(member) may store \(HumanText.bytes(Int(quotaBytes))) on this node" }
         guard let size = proposedQuotaBytes.map(sizeArgument) else { return nil }
         return "\(member) has no quota, and may fill all the space that this node offers; to leave room for others, "
-            + "invite it with `--quota \(size)`, or run `quloud quota \(member) \(size)` once it has joined"
+            + "invite it with `--quota \(size)`, or run "
+            + "`quloud quota \(Wording.argument(name)) \(Wording.argument(size))` once it has joined"
     }
 }
 
@@ -42,7 +43,7 @@ extension QuotaAdvice {
                 "wait until \(over.map(\.handle).joined(separator: ", ")) can move the excess to another holder, as asked"
         }
         let commands = unasked.map {
-            "`quloud quota \(Wording.argument($0.handle)) \(sizeArgument(quota)) --shrink-by 14d`"
+            "`quloud quota \(Wording.argument($0.handle)) \(Wording.argument(sizeArgument(quota))) --shrink-by 14d`"
         }
         return "ask for the excess to be moved to other holders: " + commands.joined(separator: ", ")
     }
