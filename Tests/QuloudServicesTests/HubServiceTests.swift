@@ -150,6 +150,22 @@ import Testing
         await #expect(throws: MessageError.badSignature) { try await new.answer(forged.signed(by: stranger)) }
     }
 
+    @Test(arguments: [29, 30]) func aRecoveredHostHearsGuestsForThirtyDays(days: Int) async throws {
+        let (broker, time) = (Broker(), ManualTime())
+        broker.keep(.init(MemberList(gathering: .init(since: time.now))))
+        time.advance(by: .seconds(days * 86_400))
+        try await hub(broker, time).reload()
+        #expect(broker.isDoorOpen == (days < 30))
+    }
+
+    @Test func aRunningHostNoticesTheEndOfThoseDays() async {
+        let time = TestTime()
+        let start = time.uptime
+        #expect(await !MemberList().awaitEndOfGathering(time))
+        #expect(await MemberList(gathering: .init(since: time.now)).awaitEndOfGathering(time))
+        #expect((time.uptime - start).components.seconds / 86_400 == 30)
+    }
+
     @Test func aBrokerThatLostNothingTakesNobodyBack() async throws {
         let (broker, time) = (Broker(), ManualTime())
         let hub = hub(broker, time)

@@ -39,6 +39,12 @@ import Testing
         }
     }
 
+    @Test func aCodeHasTwoWordsOf2048AndATokenTwelve() {
+        let words = (0..<4000).flatMap { _ in InviteCode.random(number: 1, isTicket: true).words }
+        #expect(words.count == 4000 * 12 && Set(words).count == 2048)
+        #expect(InviteCode.random(number: 1, isTicket: false).words.count == 2)
+    }
+
     private func guest(_ code: String, channel: JoinChannel = channel, seed: UInt8 = 9) throws -> Guest {
         let keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: seed, count: 32)))
         return Guest(try InviteCode(typed: code), over: channel, as: keys, login: SHA256.hash([seed]))

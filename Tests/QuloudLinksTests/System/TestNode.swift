@@ -28,6 +28,8 @@ final class TestNode: Sendable {
     let ignored = Gathered<QuestionKind>()
     let linkedSide = Latest<LinkedHolderFabric?>(nil)
     let puncher = Latest<RecordingPuncher?>(nil)
+    /// By its broker.
+    let isRefused = Latest(false)
     private let index = InMemoryChunkIndex()
     private let tasks = Gathered<Task<Void, Never>>()
 
@@ -40,6 +42,7 @@ final class TestNode: Sendable {
         var settings = LinkSettings()
         settings.serves = { [serves = kind == .holder] in serves }
         settings.network = { own }
+        settings.isRefused = { [isRefused] in isRefused.value }
         settings.puncher = { [puncher] in puncher.value }
         let (up, down) = (Latest(false), Latest(false))
 
