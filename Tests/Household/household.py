@@ -31,9 +31,11 @@ import identities
 import job_faults
 import jobs
 import lifetime
+import linked_room
 import links
 import mounts
 import outages
+import outsiders
 import own_buckets
 import own_stores
 import places
@@ -63,6 +65,7 @@ STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
+    **outsiders.STORIES, "linked-room": linked_room.story,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
@@ -79,7 +82,7 @@ STORIES = {
 ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.beside_restic}
 # One story for each feature.
 SHORT_FORM = [
-    "lifetime",
+    "lifetime", "outsiders",
     "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",

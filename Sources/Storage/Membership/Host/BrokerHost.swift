@@ -92,6 +92,10 @@ package final class BrokerHost: Sendable {
             }
             group.addTask { await self.addresses.follow(in: self.service, self.context) }
             group.addTask { await self.renew() }
+            // Nothing else would shut the door then.
+            group.addTask {
+                if await self.record.value.list.awaitEndOfGathering(self.context.time) { await self.reload() }
+            }
             group.addTask { await self.cluster.run() }
             await service.recordMembers()
             for await _ in saves { await service.recordMembers() }
