@@ -58,7 +58,7 @@ def story(internet):
         add("blind", "--lock-for 7d").says("allow the key s3:GetObjectRetention")
         remove("blind")
         front.answers = {r"GET .*versions=": DENIED}
-        nas.sudo(f"quloud restore --from s3://locked/gone --endpoint {front.endpoint} --region {REGION} --credentials key.txt "
+        nas.sudo(f"quloud restore latest --from s3://locked/gone --endpoint {front.endpoint} --region {REGION} --credentials key.txt "
                  "--to /srv/restored", 10).says("allow the key s3:ListBucketVersions")
 
     def key_files_are_read_as_providers_hand_them_out():

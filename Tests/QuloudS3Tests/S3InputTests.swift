@@ -12,6 +12,7 @@ import Testing
         "\u{feff}Access key ID,Secret access key\r\nID,se/c+ret=\r\n",
         "User name,Password,Access key ID,Secret access key,Console login link\nada,\"a,\"\"b\",ID,se/c+ret=,https://a\n",
         "Keys\n\n\"Secret Access Key\";\"Access Key Id\"\n\"se/c+ret=\";ID\n;\n",
+        "```json\n// nas\n{\"accessKey\": \"ID\",\n\"secretKey\": \"se/c+ret=\"}\n```\n",
         "AWSAccessKeyId=ID\r\nAWSSecretKey=se/c+ret=",
         #"{"url":"http://a:9000","accessKey":"ID","secretKey":"se\/c+ret=","api":"s3v4","path":"auto"}"#,
         #"{"AccessKey": {"AccessKeyId": "ID", "SecretAccessKey": "se/c+ret=", "Version": 1}}"#,

@@ -25,10 +25,11 @@ enum CredentialsFile {
 
     /// The fields of the one key that is meant.
     static func key(in file: [UInt8]) throws(Problem) -> Key {
-        let text = TextFile.text(file)
-        let start = text.lazy.filter { !$0.isWhitespace }.prefix(2)
-        if start.first == "{" || start.elementsEqual("[{") { return try only(of: keys(inJSON: text)) }
-        let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        let lines = TextFile.text(file).split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
+        // JSON that was pasted may have a fence or a comment around it.
+        let json = lines.filter { line in !["```", "//", "#"].contains { line.hasPrefix($0) } }.joined(separator: "\n")
+        let start = json.lazy.filter { !$0.isWhitespace }.prefix(2)
+        if start.first == "{" || start.elementsEqual("[{") { return try only(of: keys(inJSON: json)) }
         if let keys = try keys(inTable: lines) { return try only(of: keys) }
         let profiles = try profiles(in: lines)
         guard profiles.count <= 1 || profiles["default"] != nil else {

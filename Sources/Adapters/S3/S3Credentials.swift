@@ -13,7 +13,7 @@ package struct S3Credentials: Sendable, Equatable, CustomStringConvertible, Cust
         let fields = try CredentialsFile.key(in: file)
         guard let keyID = fields[.keyID], let secret = fields[.secret] else {
             let missing: CredentialsFile.Field = fields[.keyID] == nil ? .keyID : .secret
-            throw Problem(description: "it needs a line \"\(missing.rawValue) = ...\"")
+            throw Problem(description: "it needs a line \"\(missing.rawValue) = ...\", or that field in CSV or JSON")
         }
         (self.keyID, self.secret, sessionToken) = (keyID, secret, fields[.token])
     }
