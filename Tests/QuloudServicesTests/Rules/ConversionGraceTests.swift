@@ -23,7 +23,7 @@ import Testing
             }
             #expect(try await wanted() == 1)
             if converts { try await owner.context.vaults.rotate(KeyRing.usual, takingEarlier: true) }
-            home.time.pass(.seconds(3601))
+            home.time.live(.seconds(3601))
             #expect(try await wanted() == (converts ? 1 : 5))
         }
     }

@@ -1,0 +1,19 @@
+import QuloudCore
+import QuloudCrypto
+import Testing
+
+@testable import QuloudLinks
+
+@Suite(.timeLimit(.minutes(10))) struct ChunkOffersTests {
+    @Test func anUploadEndsWithItsRun() async {
+        let offers = ChunkOffers()
+        let place = ChunkOffers.Place(mailbox: MailboxID(Bytes32()), chunk: ChunkID(Bytes32()))
+        offers.add([1], at: place)
+        #expect(await offers.whileOffered(place) {})
+        let isSent = await offers.whileOffered(place) {
+            offers.close(place.mailbox)
+            await untilCancelled()
+        }
+        #expect(!isSent)
+    }
+}
