@@ -32,7 +32,6 @@ services:
     cap_add: [CHOWN, DAC_OVERRIDE, FOWNER, FSETID, KILL, MKNOD, SETFCAP, SETGID, SETPCAP, SETUID]
     security_opt: ["no-new-privileges:true"]
     stop_grace_period: 60s
-    # Podman ignores the check in an OCI image.
     healthcheck:
       test: quloud status --json | grep -q '"isRunning":true' || test -S /etc/quloud/node.toml.sock
       interval: 60s
