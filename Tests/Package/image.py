@@ -99,6 +99,7 @@ def story(image, folder):
     make_files(folder / "files")
     (folder / "files/large").chmod(0o600)
     shutil.chown(folder / "files/large", 1026)
+    shutil.chown(folder / "files", 1026)
     engine = Engine(folder)
     try:
         engine.does("podman", "load", "--input", image)
