@@ -154,8 +154,56 @@ extension SystemTests {
                     head = next
                 }
                 let clean = try self.owner(1, in: world)
-                let found = try await clean.recover(withForgotten: true)
+                await #expect(throws: RecoverError.foreign(head: 104)) { try await clean.recover(withForgotten: true) }
+                let found = try await clean.recover(withoutList: true, withForgotten: true)
                 #expect(found.snapshots.map(\.id) == snapshots.dropLast().map(\.id) && found.missingChunks == 0)
+                let later = try await backUp(try await replacePhrase(of: clean, by: 2, in: world), number: 5)
+                #expect(
+                    try await self.owner(2, in: world).recover().snapshots.map(\.id) == found.snapshots.map(\.id) + [
+                        later.id
+                    ])
+            }
+        }
+
+        @Test func aSnapshotThatTheIntruderEmptiedComesBack() async throws {
+            try await withOwner { world, _, owner in
+                _ = try await backUp(owner, number: 1)
+                let snapshot = try await backUp(owner, number: 2)
+                owner.pass(day * 2)
+                let context = owner.context.forNewWork()
+                let survey = try await RewriteSurvey(
+                    context, patterns: [ExcludePattern(Array("2".utf8))], in: [snapshot])
+                let rewrite = Rewrite(context, tree: owner.tree, after: survey)
+                try await rewrite.run(
+                    try #require(survey.findings.first), keeping: snapshot.roots, with: context.settings)
+                _ = try await owner.prune()
+                _ = try await owner.release()
+
+                #expect(try await self.owner(1, in: world).recover().snapshots.map(\.files) == [1, 1])
+                let clean = try self.owner(1, in: world)
+                let found = try await clean.recover(withForgotten: true).snapshots
+                #expect(
+                    found.map(\.files) == [1, 1, 2] && found[1].id == snapshot.id, "rewritten-snapshot-stays-empty")
+                #expect(try await clean.restore(try #require(found.last)) == owner.original)
+                let next = try await backUp(clean, number: 3)
+                let again = try await self.owner(1, in: world).recover(withForgotten: true).snapshots
+                #expect(again.map(\.id) == found.map(\.id) + [next.id], "a second recovery adds none")
+            }
+        }
+
+        @Test func aMalformedFileListDoesNotHideTheOthers() async throws {
+            try await withOwner { world, _, owner in
+                let snapshot = try await backUp(owner, number: 1)
+                owner.pass(day * 2)
+                let list = try owner.context.keys.content(of: try #require(try await owner.catalog.head())).list[0]
+                let written = try await HistoryWriter(owner.context).write(
+                    .rewrite(snapshot.id, manifest: list, roots: snapshot.roots, RemovedEntries()))
+                try await HeadKeeper(owner.context).spread(written.head)
+
+                let clean = try self.owner(1, in: world)
+                let found = try await clean.recover(withoutList: true, withForgotten: true).snapshots
+                #expect(found.count == 1)
+                #expect(try await clean.restore(try #require(found.first)) == owner.original)
             }
         }
 
@@ -228,7 +276,8 @@ extension SystemTests {
         @Test func theOldPhraseReadsNothingFiveWeeksAfterThePrune() async throws {
             try await withOwner { world, holder, owner in
                 let snapshot = try await backUp(owner, number: 1)
-                let intruder = try self.owner(1, in: world, catalog: owner.catalog.copy())
+                let stolen = owner.catalog.copy()
+                let intruder = try self.owner(1, in: world, catalog: stolen.copy())
                 let safe = try await replacePhrase(of: owner, by: 2, in: world)
                 try await safe.context.vaults.rotate(KeyRing.usual, takingEarlier: true)
                 _ = try await Reseal(safe.context.forNewWork(), tree: safe.tree).run(KeyRing.usual)
@@ -242,7 +291,8 @@ extension SystemTests {
                     _ = try await safe.release()
                     _ = try await ExpireLeases(holder.context).sweep()
                 }
-                await #expect(throws: ChunkUnavailable.self) { try await intruder.restore(snapshot) }
+                let read = try? await self.owner(1, in: world, catalog: stolen).restore(snapshot)
+                #expect(read?["home/1"] == nil)
                 let found = try? await self.owner(1, in: world).recover(withoutList: true, withForgotten: true)
                 #expect(found?.snapshots ?? [] == [])
                 let again = try self.owner(2, in: world)

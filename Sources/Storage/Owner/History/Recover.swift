@@ -81,6 +81,13 @@ package struct Recover: Sendable {
         }
     }
 
+    /// Whoever had the keys can have signed anything. What a newer version has written looks the same, so it takes both.
+    private var skipsMalformed: Bool { withForgotten && withoutList }
+
+    private static func isMalformed(_ error: any Error) -> Bool {
+        error is SealError || error is WireError || error is ManifestError
+    }
+
     private var members: Set<NodeID> { roster().subtracting([context.ownNode].compactMap(\.self)) }
 
     /// A holder whose disk sleeps announces itself late, but answers a greeting at once.
@@ -101,11 +108,11 @@ package struct Recover: Sendable {
     private func run(among here: Set<NodeID>) async throws -> RecoverResult {
         if let note = context.clock.warning("the recovery") { observer(.note(note)) }
         let (heads, earlier) = try await heads(expecting: here)
-        guard let newest = heads.first ?? earlier.first else { throw RecoverError.noHead }
+        guard let highest = heads.first ?? earlier.first else { throw RecoverError.noHead }
         // Whoever stole these words could have said so, too.
         if !withForgotten, heads.contains(where: { successor(to: $0.head) != nil }) { throw RecoverError.replaced }
         let learner = ChunkLearner(context, holders: here)
-        var (branches, unread) = try await branches(of: heads, learner: learner)
+        var (branches, unread, malformed) = try await branches(of: heads, learner: learner)
         for found in earlier {
             // Whatever it named that is still there came with a later one.
             if let list = try? await list(of: found.head, learner: learner) { branches.append((found, list)) }
@@ -115,6 +122,11 @@ package struct Recover: Sendable {
         // Whatever is signed next tells holders to let go of the heads that it follows, and so of their snapshots.
         if let lost = unread.first, !withoutList {
             throw RecoverError.unreadable(head: lost.head.sequence, readable: branches.first?.found.head.sequence)
+        }
+        // No catalog can work with a malformed head.
+        let usable = heads.first { !malformed.contains($0.record.mark) } ?? branches.first?.found
+        guard let newest = skipsMalformed ? usable : highest else {
+            throw RecoverError.foreign(head: highest.head.sequence)
         }
         let known = Set(heads.map(\.record.mark) + branches.flatMap(\.list.history) + previous(of: heads))
         return try await rebuild(branches, without: unread, after: newest, known: known, learner: learner)
@@ -165,9 +177,10 @@ package struct Recover: Sendable {
     /// with it.
     private func branches(
         of heads: [HeadSurvey.Found], learner: ChunkLearner
-    ) async throws -> (read: [Branch], unread: [HeadSurvey.Found]) {
+    ) async throws -> (read: [Branch], unread: [HeadSurvey.Found], malformed: Set<HeadMark>) {
         var branches: [Branch] = []
         var unread: [HeadSurvey.Found] = []
+        var malformed: Set<HeadMark> = []
         // This machine knows the snapshots of the heads that it signed.
         let own = Set(try await context.catalog.history())
         var named: Set<HeadMark> = []
@@ -179,9 +192,11 @@ package struct Recover: Sendable {
             } catch let error as ChunkUnavailable {
                 if !own.contains(found.record.mark) { unread.append(found) }
                 warn(found, "no holder returned the snapshot list (chunk \(error.chunk.short))")
-            } catch  where error is SealError || error is WireError || error is ManifestError {
+            } catch  where Self.isMalformed(error) {
                 // To go on without it would give up what a newer version backed up.
-                throw RecoverError.foreign(head: found.head.sequence)
+                guard skipsMalformed else { throw RecoverError.foreign(head: found.head.sequence) }
+                malformed.insert(found.record.mark)
+                warn(found, "skipped, because it cannot be read; replace the recovery phrase before you back up")
             }
         }
         for branch in branches.dropFirst() where !Self.isAncestor(branch.found.head, of: unread.map(\.head)) {
@@ -190,7 +205,7 @@ package struct Recover: Sendable {
                 "the history forked here because this recovery phrase was used in two places; recovering the "
                     + "snapshots of both branches")
         }
-        return (branches, unread)
+        return (branches, unread, malformed)
     }
 
     /// The head right below one whose list cannot be read is no branch.
@@ -207,7 +222,7 @@ package struct Recover: Sendable {
         _ branches: [Branch], without unread: [HeadSurvey.Found], after newest: HeadSurvey.Found, known: Set<HeadMark>,
         learner: ChunkLearner
     ) async throws -> RecoverResult {
-        let found = SnapshotList.joining(branches.map(\.list.snapshots)).inHistoryOrder
+        var found = self.snapshots(in: branches)
         try await early(found)
         var unlearnt: Set<SnapshotID> = []
         // What newer ones say of a chunk is what holds.
@@ -221,6 +236,10 @@ package struct Recover: Sendable {
                         Note(
                             .recoveryGap, subject: "snapshot \(snapshot.id.short)",
                             "cannot fetch the snapshot's file list (chunk \(error.chunk.short))")))
+            } catch  where skipsMalformed && Self.isMalformed(error) {
+                found.removeAll { $0.id == snapshot.id }
+                let text = "skipped, because its file list is malformed"
+                observer(.note(Note(.recoveryGap, subject: "snapshot \(snapshot.id.short)", text)))
             }
         }
         for lost in unread { warn(lost, "abandoning the snapshots that appear only in the missing snapshot list") }
@@ -239,6 +258,17 @@ package struct Recover: Sendable {
             headSequence: branches.first?.found.head.sequence ?? newest.head.sequence, snapshots: snapshots,
             chunks: chunks, missingChunks: missing,
             replicas: replicas, unlearnt: unlearnt.count, isListLost: !unread.isEmpty)
+    }
+
+    private func snapshots(in branches: [Branch]) -> [Snapshot] {
+        let lists = branches.map(\.list.snapshots)
+        guard withForgotten else { return SnapshotList.joining(lists).inHistoryOrder }
+        let versions = EarlierVersions(in: lists)
+        for (version, original) in versions.originals.sorted(by: { $0.key < $1.key }) {
+            let text = "was rewritten or re-encrypted; its earlier version is back as snapshot \(version.short)"
+            observer(.note(Note(.recoveryGap, subject: "snapshot \(original.short)", text)))
+        }
+        return SnapshotList.joining(versions.lists).inHistoryOrder
     }
 
     /// The log goes on as the newest branch has it. What only others say, and what was yet to be said here, is proposed again.
@@ -322,7 +352,8 @@ extension RecoverError: PeerError {
         case .foreign(let head):
             return Failure(
                 .failed, "this version of quloud cannot read the snapshot list of catalog head \(head)",
-                hint: "use the version of quloud that made the last backup, or a newer one")
+                hint: "use the version of quloud that made the last backup, or a newer one; if an attacker had your "
+                    + "keys, run `quloud recover --with-forgotten --without-list`")
         case .unreadable(let head, let readable):
             let without =
                 readable.map { "continue from catalog head \($0) and abandon later snapshots" }

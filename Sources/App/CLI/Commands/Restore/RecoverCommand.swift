@@ -103,8 +103,8 @@ struct RecoverCommand: Command {
               --strangers         also ask the strangers of an open network, in case only they have the catalog
               --without-list      continue even if the newest snapshot list is permanently lost. Uses the
                                   newest readable list and abandons all later snapshots
-              --with-forgotten    also recover snapshots that were forgotten in the last few weeks, whether
-                                  by mistake or by an attacker
+              --with-forgotten    also recover snapshots that were forgotten or rewritten in the last few
+                                  weeks, whether by mistake or by an attacker
             \(BrokerLogin.help)
 
             Examples:
