@@ -44,6 +44,12 @@ extension OwnerService {
     ) async throws -> BackupReport {
         var (task, settings) = try await work(of: set, forcesReading: forcesReading, label: label)
         task.dump = dump
+        if !set.locations.isEmpty, !set.dumps.isEmpty {
+            let text =
+                "the dumps are newer than a snapshot in read_from, and may name files that it lacks; "
+                + "dump the database in the script that takes the snapshot instead"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+        }
         let failed = Mutex(FailedFilesReport())
         var report = try await frozen(task, of: set) { [settings] task in
             try await backUp(task, with: settings) { event in
