@@ -25,10 +25,10 @@ FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
 HELPER = "/run/quloud-helper/socket"
 SANDBOX = "/run/quloud-sandbox/socket"
 MODELS, ENGINE, POSTGRES = "/opt/models", "/opt/bfv", "/opt/postgres"
-NODE = "/opt/node"
+NODE, DATABASES = "/opt/node", "/opt/databases"
 # Folders of the test machine that every machine sees, by the variables that name them.
 SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE, "QULOUD_TEST_POSTGRES": POSTGRES,
-         "QULOUD_TEST_NODE": NODE}
+         "QULOUD_TEST_NODE": NODE, "QULOUD_TEST_DATABASES": DATABASES}
 INSTALL = """
     hostname {name}
     ip link set lo up

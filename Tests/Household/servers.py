@@ -81,22 +81,31 @@ def start_tls_proxy(machine, name, port):
     return machine.path("/tmp/proxy.pem").read_text()
 
 
+def libraries(release):
+    """The start of a command that runs a program of that release."""
+    return f"env LD_LIBRARY_PATH=$(echo {release}/lib/*-linux-gnu)" if release not in (None, "/usr") else "env"
+
+
 class Postgres:
     user = "setpriv --reuid=postgres --regid=postgres --clear-groups"
     client = f"{user} psql --quiet --tuples-only --set ON_ERROR_STOP=1"
 
-    def __init__(self, machine):
+    def __init__(self, machine, release=None):
+        """`release` is the /usr of another Debian release, whose server is used."""
         if "QULOUD_TEST_POSTGRES" not in os.environ:
             raise Skipped("QULOUD_TEST_POSTGRES does not name an unpacked server")
         self.machine = machine
-        self.programs = f"$(echo {POSTGRES}/lib/postgresql/*/bin)"
-        machine.namespaces.shell(f"""
-            systemd-sysusers --inline 'u postgres 601'; cd /
+        self.programs = f"{libraries(release)} $(echo {release or POSTGRES}/lib/postgresql/*/bin)"
+        self.start_empty()
+        self.ask("postgres", "CREATE DATABASE shop")
+        self.ask("shop", f"CREATE TABLE accounts AS SELECT id, 100 AS money FROM generate_series(1, {ACCOUNTS}) id")
+
+    def start_empty(self):
+        self.machine.namespaces.shell(f"""
+            systemd-sysusers --inline 'u postgres 601'; cd /; rm -rf /var/lib/postgresql
             install -d -o postgres /var/lib/postgresql /run/postgresql
             {self.user} {self.programs}/initdb --no-sync --locale=C --auth-local=peer --auth-host=scram-sha-256 /var/lib/postgresql""")
         self.start()
-        self.ask("postgres", "CREATE DATABASE shop")
-        self.ask("shop", f"CREATE TABLE accounts AS SELECT id, 100 AS money FROM generate_series(1, {ACCOUNTS}) id")
 
     def start(self):
         self.server = background(self.machine, f"exec {self.user} {self.programs}/postgres -D /var/lib/postgresql -F -c jit=off")
@@ -113,19 +122,24 @@ class Postgres:
 class MariaDB(Postgres):
     client = "mariadb --batch --skip-column-names"
 
-    def __init__(self, machine):
+    def __init__(self, machine, release=None):
         self.machine = machine
         self.options = "--no-defaults --user=mysql --datadir=/var/lib/mysql --innodb-log-file-size=8M --innodb-buffer-pool-size=16M"
-        machine.namespaces.shell(f"""
-            systemd-sysusers --inline 'u mysql 602'
-            install -d -o mysql /var/lib/mysql /run/mysqld
-            mariadb-install-db {self.options} --skip-test-db --skip-name-resolve""")
-        self.start()
+        self.start_empty(release)
         self.ask("mysql", "CREATE DATABASE shop")
         self.ask("shop", f"CREATE TABLE accounts (id INT PRIMARY KEY, money INT) SELECT seq AS id, 100 AS money FROM seq_1_to_{ACCOUNTS}")
 
+    def start_empty(self, release=None):
+        self.base = release or getattr(self, "base", "/usr")
+        self.machine.namespaces.shell(f"""
+            systemd-sysusers --inline 'u mysql 602'; rm -rf /var/lib/mysql
+            install -d -o mysql /var/lib/mysql /run/mysqld
+            {libraries(self.base)} {self.base}/bin/mariadb-install-db {self.options} --basedir={self.base} --skip-test-db --skip-name-resolve""")
+        self.start()
+
     def start(self):
-        self.server = background(self.machine, f"exec mariadbd {self.options} --bind-address=127.0.0.1 --skip-name-resolve")
+        self.server = background(self.machine, f"exec {libraries(self.base)} {self.base}/sbin/mariadbd {self.options} --basedir={self.base}"
+                                               " --bind-address=127.0.0.1 --skip-name-resolve")
         eventually("MariaDB answers", lambda: succeeds(self.machine, f"{self.client} -e 'SELECT 1'"))
 
 

@@ -3,12 +3,22 @@
 import os
 import time
 
+import applications
 import servers
 from disks import Disk
 from own_stores import findings, new_machine
 from story import eventually, expect
 
 POOL = "/mnt/pool"
+VAULT = """
+import itertools, sqlite3, time
+database = sqlite3.connect("db", isolation_level=None)
+database.executescript("PRAGMA journal_mode = WAL; PRAGMA synchronous = OFF; CREATE TABLE uploads (name)")
+for number in itertools.count():
+    open(f"attachments/{number}", "w").close()
+    database.execute("INSERT INTO uploads VALUES (?)", [f"attachments/{number}"])
+    time.sleep(0.02)
+"""
 
 
 def story(internet):
@@ -52,6 +62,20 @@ def story(internet):
         nas.sudo("quloud backup plain", 1).says("not on btrfs")
         nas.sudo("quloud sets remove plain")
 
+    def a_mount_that_a_snapshot_omits_is_read_live_or_named():
+        shell(f"cd {POOL}; btrfs subvolume create tank; mkdir tank/child; echo frozen >tank/file;"
+              "mount -t tmpfs child tank/child; echo live >tank/child/file; btrfs subvolume snapshot -r tank still; echo later >tank/file")
+        nas.sudo(f"quloud sets add tank {POOL}/tank --schedule manual -o read_from={POOL}/still")
+        back_up("tank")
+        for name, text in ("file", "frozen\n"), ("child/file", "live\n"):
+            expect(nas.sudo(f"quloud dump tank@latest {POOL}/tank/{name}").output == text, f"{name} is {text}")
+        nas.sudo("quloud sets edit tank --dump postgresql://nobody@/absent")
+        nas.sudo("quloud backup tank", 3).says("dumps are newer than a snapshot in read_from")
+        nas.sudo("quloud sets remove tank")
+        line = f"quloud backup {POOL}/still --as {POOL}/tank"
+        nas.sudo(line, 3).says("tank/child.*is a mount point")
+        nas.sudo(f"{line} --exclude /child")
+
     def new_inode_numbers_are_ignored_on_request():
         shell(f"cp -a {POOL}/data/docs /srv/merged")
         # A file that changed within 100 ms of a backup is always read again.
@@ -87,6 +111,8 @@ def story(internet):
         server = servers.Postgres(nas)
         server.ask("shop", "CREATE ROLE backup LOGIN PASSWORD 'se:cr\\et\"' IN ROLE pg_read_all_data")
         dumps_are_consistent(server, "postgresql://backup@127.0.0.1/shop")
+        server.start()
+        applications.Immich(server, f"{POOL}/data/immich").outlives_its_server("-o btrfs_snapshot=true")
 
     def mariadb_is_dumped_under_load():
         server = servers.MariaDB(nas)
@@ -98,6 +124,22 @@ def story(internet):
             nas.sudo("quloud backup narrow", (1, 3)).says("would lack triggers or stored routines")
             nas.sudo("quloud sets remove narrow")
         dumps_are_consistent(server, "mariadb://backup@127.0.0.1/shop")
+        server.start()
+        applications.Nextcloud(server, "/srv/nextcloud").outlives_its_server()
+
+    def sqlite_is_older_than_its_files():
+        nas.write("/tmp/vault.py", VAULT)
+        shell("mkdir -p /srv/vault/attachments")
+        writer = servers.background(nas, "cd /srv/vault; exec /usr/bin/python3 -B /tmp/vault.py")
+        eventually("uploads arrive", nas.path("/srv/vault/attachments/2").exists)
+        try:
+            snapshots = [back_up("/srv/vault")["snapshot"] for _ in range(2)]
+        finally:
+            writer.terminate()
+            writer.wait()
+        for snapshot in snapshots:
+            nas.sudo(f"quloud restore {snapshot} --to /tmp/{snapshot}")
+            shell(f"cd /tmp/{snapshot}/srv/vault; sqlite3 db 'SELECT name FROM uploads' | xargs ls")
 
     def mail_goes_out_only_over_tls():
         inbox = servers.start_mail(nas)
@@ -198,9 +240,11 @@ def story(internet):
 
     yield dated_snapshots_continue_one_history
     yield a_set_is_read_from_a_snapshot_that_the_helper_makes
+    yield a_mount_that_a_snapshot_omits_is_read_live_or_named
     yield new_inode_numbers_are_ignored_on_request
     yield postgresql_is_dumped_under_load
     yield mariadb_is_dumped_under_load
+    yield sqlite_is_older_than_its_files
     yield mail_goes_out_only_over_tls
     yield extra_files_are_moved_aside_and_come_back
     yield root_finishes_what_the_helper_has_left
