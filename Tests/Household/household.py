@@ -22,6 +22,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser", "../scripts/lib")]
 import clusters
+import database_releases
 import delegate
 import disasters
 import discovery
@@ -77,6 +78,7 @@ STORIES = {
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
     "previous-links": versions.previous_links, "places": places.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
+    **database_releases.STORIES,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
 ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.beside_restic}

@@ -20,6 +20,9 @@ from versions import previous_release
 # What the data has to exceed: a page of the catalog (8,192 chunks) and the segments of one manifest record.
 CHUNKS, SEGMENTS, PACKS, FOLDER_ENTRIES = 8300, 1024, 24, 8192
 MONTHLY = "--schedule 'monthly 04:00' --keep-last 2"
+DUMP = "/home/ada/shop/shop.sql"
+DUMP_HEADING, DUMP_ENDING = "-- MariaDB dump 10.19\n", "-- Dump completed\n"
+DUMP_ROWS = "".join(f"INSERT INTO orders VALUES ({number});\n" for number in range(3000))
 
 
 # The first weeks, with one disk
@@ -229,6 +232,24 @@ def retention_and_prune_have_freed_space(home):
     home.figures.record(home, "after the years")
 
 
+def the_nightly_dump_comes_back_empty(home):
+    nas = home.nas
+    nas.write(DUMP, DUMP_HEADING + DUMP_ROWS + DUMP_ENDING)
+    nas.sudo(f"quloud sets add shop {os.path.dirname(DUMP)} --schedule manual --keep-last 1")
+    good = nas.json("quloud backup shop")[-1]["snapshot"]
+    nas.write(DUMP, DUMP_HEADING + DUMP_ENDING)
+    for _ in range(2):
+        nas.sudo("quloud backup shop", 3).says(f"lost most of its content.*{good[:12]} is kept")
+    nas.write(DUMP, nas.sudo(f"quloud dump {good} {DUMP}").output)
+    nas.sudo("quloud backup shop")
+    nas.sudo("quloud drill shop")
+    home.await_green()
+
+
+def the_last_good_dump_is_back(home):
+    expect(home.nas.path(DUMP).read_text() == DUMP_HEADING + DUMP_ROWS + DUMP_ENDING, "the dump has its rows")
+
+
 def the_machine_is_recovered_from_the_disk_alone(home):
     lost = home.lose_machine()
     for friend in home.friends:
@@ -264,7 +285,9 @@ EVENTS = [
     lost_packs_are_found_and_replaced,
     the_remaining_years_pass,
     retention_and_prune_have_freed_space,
+    the_nightly_dump_comes_back_empty,
     the_machine_is_recovered_from_the_disk_alone,
+    the_last_good_dump_is_back,
 ]
 
 

@@ -186,7 +186,7 @@ extension Finding.Name {
         case .sourceReplaced: ("backups", "Most files of a folder were replaced at once.")
         case .sourceDamaged: ("backups", "A file has new content under an unchanged size and times.")
         case .sourceSkipped: ("backups", "A named path gave no files, or a part of it was left out.")
-        case .dumpFailed: ("backups", "A file that a command writes has shrunk to almost nothing.")
+        case .dumpFailed: ("backups", "A dump or a database has lost most of its content.")
         case .serverLive: ("backups", "The folder of a database server was read while the server ran.")
         case .holdsLarge: ("snapshots", "Held snapshots keep more data than their backup has now.")
         case .drillDiffers: ("drill", "A file differs from its backup, although its size and times are unchanged.")
