@@ -41,7 +41,13 @@ def seats(internet):
             restart(kiosk)
         ghost = recover(ghost, f"quloud join {link} --recover", words)
         ghost.sudo(f"quloud restore {films.snapshot} --to /srv/restored")
-        eventually("its chunks are renewed", lambda: len(kiosk.json("quloud holdings")[0]["members"]) < 3)
+        node = peers.status(ghost)["node"]
+
+        def taken_over():
+            held = kiosk.json("quloud holdings")[0]["members"]
+            return sum(member["storedBytes"] for member in held if member["id"] == node)
+
+        eventually("its new id has taken over its chunks", lambda: taken_over() > 8 * MB)
 
     def an_offer_below_what_is_held_says_how_to_meet_it():
         kiosk.sudo("quloud strangers offer 5MB").says("more than the offer.*strangers offer 0")

@@ -135,6 +135,8 @@ def story(internet):
         invitation = hub.json("quloud invite friend")[0]
         expect(invitation["isTicket"], "an open network issues only long codes")
         ghost.sudo(f"quloud join hub.example {invitation['code']}", 2).says("pseudonymous")
+        line = f"quloud join hub.example {invitation['code']} --recover --strangers --words-file -"
+        Machine(kiosk.home, "named").sudo(line, 2, given=" ".join(readme.words_in(ghost.printed))).says("pseudonymous")
         kiosk.sudo(f"quloud join {link} --pseudonymous", 2).says("existing node")
 
     def a_member_stores_with_strangers_only_by_choice():

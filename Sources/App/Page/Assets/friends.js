@@ -19,11 +19,10 @@ function loadMembers() {
 }
 
 /**
- * `replaced` is a member whose machine was lost.
- * @type {(replaced?: Friend) => Promise<void>}
+ * `replaced` is a member whose machine was lost, and `proposed` a quota for a new one.
+ * @type {(replaced?: Friend, proposed?: number) => Promise<void>}
  */
-async function invite(replaced) {
-  const proposed = replaced ? undefined : (await loadMembers()).proposedQuotaBytes;
+async function invite(replaced, proposed) {
   /** @type {Invitation} */
   const { report, qr, warnings } = await ask(replaced ? `Replace the machine of ${replaced.name}` : "Invite a friend", [
     replaced ? h("p", {}, "When the new machine joins, the old one is locked out, and your replicas on it are replaced.")
@@ -212,7 +211,7 @@ export async function friendsView() {
   const lead = members?.isHere ? "Only the machine that started the network can invite and remove members." : "The machines that store your backups, and whose backups you store.";
   return [
     heading("Members", lead, access.isSignedIn && (isHost ? !members?.friends.length : overview.status.owner?.isAlone) && button("Join a friend", joinNetwork),
-      access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(), { class: "primary" })),
+      access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(undefined, members?.proposedQuotaBytes), { class: "primary" })),
     members && invitations(members),
     live(() => [
       workCard((title) => title.startsWith("Removal")),
