@@ -114,6 +114,7 @@ enum ConfigCommand: Command {
             let setting = SettingReport(key, in: edited.configuration)
             try session.conclude(setting, text: "\(key.shown.path) = \(setting.toml); \(edited.effect)", nil)
         }
+        if changes.contains(where: { $0.key.path == "holder.capacity" }) { await session.warnOfExcess(edited) }
     }
 
     /// A reload would leave the node's keys, or its peers' data, behind in the old folder.
