@@ -33,10 +33,20 @@ package struct JoinUndo: Sendable {
         let lock = try DirectoryLock(Array(directory.path.utf8))
         defer { lock.close() }
         _ = try AtomicFile.remove(Array(file.utf8))
+        try removeNode()
+        return warning
+    }
+
+    /// In a folder that has other uses, a new file may be somebody else's.
+    private func removeNode() throws {
+        guard earlier?.allSatisfy({ $0.elementsEqual("lost+found".utf8) }) ?? true else {
+            let own = [directory.nodeKey, directory.login, directory.aliasLogin, directory.authority, directory.roster]
+            for path in own { _ = try AtomicFile.remove(Array(path.utf8)) }
+            return
+        }
         let folder = try Self.open(directory)
         for name in try folder.names() where earlier?.contains(name) != true { try folder.remove(name) }
         if earlier == nil { rmdir(directory.path) }
-        return warning
     }
 
     private func sayFarewell(_ configuration: Configuration) async throws {
