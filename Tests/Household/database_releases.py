@@ -45,8 +45,9 @@ def story(clients, internet):
         server = servers.MariaDB(nas, OLDER)
         server.ask("shop", "SET GLOBAL max_allowed_packet = 64 << 20; CREATE USER quloud@localhost IDENTIFIED VIA unix_socket;"
                            "GRANT SELECT, SHOW VIEW, TRIGGER, EVENT ON *.* TO quloud@localhost")
+        # Without the spool, the server would end the dump after its minute of net_write_timeout.
         server.ask("shop", "CREATE TABLE films SELECT RANDOM_BYTES(1000) AS data FROM seq_1_to_30000;"
-                           "CREATE TABLE large (data LONGBLOB) SELECT REPEAT('x', 20 << 20) AS data; SET GLOBAL net_write_timeout = 5")
+                           "CREATE TABLE large (data LONGBLOB) SELECT REPEAT('x', 20 << 20) AS data")
         nas.sudo("quloud sets add stalled --dump mariadb://quloud@/shop --schedule manual")
 
         def sessions(condition):
