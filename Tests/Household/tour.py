@@ -489,7 +489,7 @@ class Tour:
         self.sudo("quloud room tally heating").says("waiting for hub")
         insist(self.hub, "quloud room tally heating")
         self.sudo("quloud room list").says("heating.*enrolling")
-        self.sudo("quloud room show heating").says("heat pump")
+        self.sudo("quloud room show heating").says(r"(?is)(?=.*heat pump)(?=.*hub[^\n]*together could read single answers)")
         self.sudo("quloud profile set household age=30-39 heating=gas")
         self.sudo("quloud profile list").says("heating=gas")
         self.sudo("quloud room join heating")

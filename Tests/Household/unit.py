@@ -2,8 +2,8 @@
 
 Usage: unit.py UNIT-FILE ExecStart|ExecReload
 
-Everything is read from the unit file. A directive that is neither applied nor listed in IGNORED is an error, so the
-tests cannot drift away from the package. The effects are those that systemd.exec(5) describes.
+Everything is read from the unit file and its drop-ins. A directive that is neither applied nor listed in IGNORED is an
+error, so the tests cannot drift away from the package. The effects are those that systemd.exec(5) describes.
 """
 
 import errno
@@ -23,8 +23,8 @@ IGNORED = {
     # The life cycle is up to machine.py. A node that ends by itself fails the test instead of being restarted.
     "Type", "Restart", "RestartSec", "RestartPreventExitStatus", "KillMode", "TimeoutStopSec", "RemoveIPC",
     "ExecStartPre", "ExecStopPost",
-    # The package's tmpfiles entry makes the folder, and no test machine has a credential store.
-    "StateDirectory", "StateDirectoryMode", "LoadCredential", "LoadCredentialEncrypted",
+    # The package's tmpfiles entry makes the folder, and no test machine has an encrypted credential.
+    "StateDirectory", "StateDirectoryMode", "LoadCredentialEncrypted",
     # These need a control group, which a test machine lacks. Its TPM is a socket, not a device.
     "DevicePolicy", "DeviceAllow", "MemorySwapMax", "TasksMax",
     # machine.py hands the helper its connection, and collects what it prints.
@@ -47,7 +47,7 @@ FIXED = {
 APPLIED = {
     "User", "Group", "ExecStart", "ExecReload", "Environment", "LimitNOFILE", "UMask", "AmbientCapabilities",
     "CapabilityBoundingSet", "ProtectProc", "RestrictAddressFamilies", "SystemCallFilter", "SystemCallErrorNumber",
-    "ReadWritePaths", "ReadOnlyPaths",
+    "ReadWritePaths", "ReadOnlyPaths", "LoadCredential",
 }
 # CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET.
 NAMESPACE_FLAGS = [0x20000] + [1 << bit for bit in range(25, 31)]
@@ -57,16 +57,17 @@ MODE_ARGUMENT = {"chmod": 1, "fchmod": 1, "fchmodat": 2, "mkdir": 1, "mkdirat": 
 
 
 def read_service(path):
-    """The [Service] section: each directive with all its values."""
+    """The [Service] section: each directive with all its values. An empty value drops those before it."""
     service, section = {}, None
-    for line in Path(path).read_text().splitlines():
+    files = [Path(path), *sorted(Path(f"/etc/systemd/system/{Path(path).name}.d").glob("*.conf"))]
+    for line in "\n".join(file.read_text() for file in files).splitlines():
         if line.startswith("["):
             section = line
         elif section == "[Service]" and "=" in line and not line.startswith("#"):
             key, value = line.split("=", 1)
             if key not in IGNORED | APPLIED and FIXED.get(key) != value:
                 sys.exit(f"{line} is in the unit, but Tests/Household/unit.py does not apply it")
-            service.setdefault(key, []).append(value)
+            service[key] = [*service.get(key, []), value] if value else []
     return service
 
 
@@ -99,6 +100,15 @@ def restrict_files(service):
             os.mknod(name, stat.S_IFCHR, number)
             os.chmod(name, 0o666)
         os.symlink("/proc/self/fd", "/dev/fd")
+
+
+def load_credentials(service):
+    sources = [Path("/etc/credstore", name) for name in words(service, "LoadCredential")]
+    for source in filter(Path.is_file, sources):
+        folder = Path("/run/credentials")
+        folder.mkdir(exist_ok=True)
+        subprocess.run(["install", "-m", "400", "-o", service["User"][-1], source, folder], check=True)
+        os.environ["CREDENTIALS_DIRECTORY"] = str(folder)
 
 
 def become_user(service, command):
@@ -189,6 +199,7 @@ def filter_calls(service):
 def main(unit, directive, stage="root"):
     service = read_service(unit)
     if stage == "root":
+        load_credentials(service)
         restrict_files(service)
         # The filter comes last: it forbids changing the user.
         become_user(service, [sys.executable, "-B", __file__, unit, directive, "user"])
