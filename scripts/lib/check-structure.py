@@ -1,5 +1,5 @@
 """Checks what the compiler does not: who may import what, constructs that are not used, flags, ports without defaults,
-links between documents; warns of files and functions that grow long.
+links between documents, the tests of promises; warns of files and functions that grow long.
 
 Prints path:line: message for each finding. Exit status 1 when there is any but warnings. Runs in the package's folder.
 """
@@ -11,6 +11,7 @@ import subprocess
 import sys
 
 import layout
+import promises
 
 BANNED = [
     (r"\btry!", "try! ends the process: throw the error on"),
@@ -241,7 +242,7 @@ def main():
     check_targets()
     check_ports()
     sources = {path: code_only(lines(path)) for path in swift_sources()}
-    for finding in (*layout.import_findings(sources), *layout.folder_findings(sources)):
+    for finding in (*layout.import_findings(sources), *layout.folder_findings(sources), *promises.promise_findings()):
         find(*finding)
     for path, code in sources.items():
         check_constructs(path, lines(path), code)
