@@ -21,6 +21,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser", "../scripts/lib")]
+import break_in
 import clusters
 import database_releases
 import delegate
@@ -28,6 +29,7 @@ import disasters
 import discovery
 import extensions
 import getting_started
+import hardening
 import identities
 import job_faults
 import jobs
@@ -79,6 +81,7 @@ STORIES = {
     "previous-links": versions.previous_links, "places": places.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
+    "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
 ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.beside_restic}
@@ -89,6 +92,7 @@ SHORT_FORM = [
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "one-port", "broker-crash",
+    "hardening", "break-in",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
