@@ -14,38 +14,38 @@ def story(internet):
     hub = circle.found(internet)
     circle.give_engine(hub)
     readme.start(hub)
-    ada, mia = Machine(hub.home, "ada"), Machine(hub.home, "mia")
-    for machine in ada, mia:
+    ada, mia, ben = (Machine(hub.home, name) for name in ("ada", "mia", "ben"))
+    for machine in ada, mia, ben:
         peers.join(hub, machine, "1 --no-holder", hub.address)
         circle.give_engine(machine)
-    circle.start([ada, mia])
+    disk = Disk(internet, "usb")
+    disk.plug(ada)
+    ada.sudo("quloud stores add usb /mnt/usb")
+    circle.start([ada, mia, ben])
     ada.write("~/room.toml", ROOM.format("tea"))
     insist(ada, "quloud room create room.toml --talliers mia")
     insist(mia, "quloud room tally tea")
-    for voter in hub, mia:
+    for voter in mia, ben:
         insist(voter, "quloud room join tea")
         voter.write("~/answers.toml", 'tea = "yes"')
     insist(ada, "quloud room open tea")
-    insist(hub, "quloud room answer tea answers.toml")
 
-    def an_answer_takes_the_link():
-        mia.sudo("quloud room answer tea answers.toml", circle.AWAY).says("it has the ballot, but signs no receipt")
+    def an_answer_takes_the_link_and_gets_its_receipt():
+        mia.sudo("quloud room answer tea answers.toml").says("has your answers, and signed a receipt")
 
-    def a_disk_lets_the_organiser_sign_the_receipt():
-        Disk(internet, "usb").plug(ada)
-        ada.sudo("quloud stores add usb /mnt/usb", (0, circle.AWAY))
-        # An upload that began without the disk waits for the broker.
-        circle.crash(ada)
-        insist(mia, "quloud room answer tea answers.toml").says("has your answers, and signed a receipt")
+    def without_a_store_the_receipt_has_to_wait():
+        ada.sudo("quloud stores remove usb --force")
+        ben.sudo("quloud room answer tea answers.toml", circle.AWAY).says("it has the ballot, but signs no receipt")
 
     def it_counts():
+        insist(ben, "quloud room answer tea answers.toml")
         insist(ada, "quloud room close tea")
         result = report(mia, "quloud room result tea")
         expect(result["answers"] == 2, f"both ballots count: {result}")
 
-    eventually("mia is linked to ada", lambda: mia.connections_to(ada.address))
+    eventually("both are linked to ada", lambda: mia.connections_to(ada.address) and ben.connections_to(ada.address))
     hub.stop()
-    yield an_answer_takes_the_link
-    yield a_disk_lets_the_organiser_sign_the_receipt
+    yield an_answer_takes_the_link_and_gets_its_receipt
+    yield without_a_store_the_receipt_has_to_wait
     readme.start(hub)
     yield it_counts

@@ -4,6 +4,7 @@ import http.client
 import os
 import re
 import shlex
+import signal
 import ssl
 import time
 from contextlib import ExitStack, closing
@@ -160,8 +161,14 @@ class Scene:
             self.garden.stop()
             readme.start(self.garden)
             back_up(self.garden, MB // 10)
-            for _ in range(CROWD):
-                expect(read_line(crowd.enter_context(dial(self.street, self.hub.home.public, BROKER_PORT))), "it greets")
+            # The server would close silent connections before a busy machine has made them all.
+            server = int(self.hub.path("/var/lib/quloud/broker/broker.pid").read_text())
+            os.kill(server, signal.SIGSTOP)
+            try:
+                silent = [crowd.enter_context(dial(self.street, self.hub.home.public, BROKER_PORT)) for _ in range(CROWD)]
+                expect(not read_line(silent[0]), "the oldest makes room")
+            finally:
+                os.kill(server, signal.SIGCONT)
             told = finding(self.hub, "broker_crowded")
             expect(told and self.street.home.public in told["hint"], f"status names the source: {told}")
             self.hub.sudo("quloud status", 3).says("members may not get through")
