@@ -48,7 +48,7 @@ package struct LogService: Sendable {
     /// Only a catalog head leads to the batches, and the upload that wrote it may have failed or still be under way.
     func requireHeadElsewhere() async throws {
         while let head = try await context.catalog.head(), try await context.catalog.headKeepers().isEmpty {
-            let copies = try await HeadKeeper(context).spread(head)
+            let copies = try await HeadKeeper(await context.makingDoWithStores()).spread(head)
             if !copies.kept.isEmpty || !copies.stores.isEmpty { return }
             // Holders refuse a head that a newer one has overtaken.
             guard try await context.catalog.head() != head else {
@@ -78,7 +78,9 @@ package struct LogService: Sendable {
         try await logs.sender.enter(1)
         defer { logs.sender.leave(1) }
         // Beside a backup, however long that takes.
-        let batches = try await owner.changingHistory(observer) { try await keeper.run(only: names) }
+        let batches = try await owner.changingHistory(in: keeper.context, observer) {
+            try await keeper.run(only: names)
+        }
         if batches > 0 {
             owner.logger.tell(
                 .logsKept, "uploaded \(Wording.count(batches, "batch", "batches")) of events",

@@ -180,12 +180,14 @@ package struct OwnerService: Sendable {
     }
 
     /// Runs what writes history and nothing else, after a look whether this catalog has the newest.
+    /// - Parameter other: looks with this context, such as one that does not wait for the broker.
     package func changingHistory<Value: Sendable>(
-        _ observer: @escaping Observer, _ change: @escaping @Sendable () async throws -> Value
+        in other: OwnerContext? = nil, _ observer: @escaping Observer,
+        _ change: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
         try await taking(.history, observer) { _ in
             try await history.watching {
-                try await HistoryGuard(context).check()
+                try await HistoryGuard(other ?? context).check()
                 return try await change()
             }
         }
