@@ -8,6 +8,7 @@ from machine import Machine
 from peers import MB, Films, back_up
 from story import eventually, expect
 from strangers import add_holder, add_stranger, found, open_door, recover, stored
+from versions import previous_release
 
 
 def restart(machine):
@@ -57,6 +58,16 @@ def seats(internet):
     yield an_offer_below_what_is_held_says_how_to_meet_it
 
 
+def previous_host(internet):
+    link = open_door(found(internet, program=previous_release("QULOUD_0_4", "0.4")))
+    add_holder(internet, link, "kiosk")
+
+    def a_holder_stores_although_its_host_knows_no_quota_groups():
+        back_up(add_stranger(internet, link, "ghost", "--quorum 1"), MB).restore()
+
+    yield a_holder_stores_although_its_host_knows_no_quota_groups
+
+
 def members(internet):
     hub = found(internet, "--quorum 1")
     hub.sudo("quloud config set holder.capacity 100MiB")
@@ -104,4 +115,4 @@ def members(internet):
     yield the_quota_of_an_invitation_outlasts_a_restart
 
 
-STORIES = {"seat-quotas": seats, "member-quotas": members}
+STORIES = {"seat-quotas": seats, "seat-quotas-previous": previous_host, "member-quotas": members}

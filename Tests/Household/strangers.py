@@ -23,8 +23,8 @@ def stored(machine):
     return facts(machine)["offer"]["storedBytes"]
 
 
-def found(internet, options="--no-holder"):
-    hub = Machine(internet.home(), "hub")
+def found(internet, options="--no-holder", program=None):
+    hub = Machine(internet.home(), "hub", program)
     hub.home.forward(BROKER_PORT, hub.address)
     hub.words = hub.json(f"quloud init --listen 0.0.0.0:{BROKER_PORT} {options}")[0]["words"]
     hub.sudo("quloud config set broker.public_host hub.example")
