@@ -68,6 +68,7 @@ def story(kind, internet, has_locks=False):
         added.says("download +at most 51.2 GiB a month")
         added.says("cannot erase the replica" if has_locks else "could erase the replica")
         expect(("keeps old versions" in added.text) == has_locks, "only a versioned bucket gets that warning")
+        expect("the node cannot" not in added.text, "a bucket without rules is known to have none")
         nas.path("~/key.txt").unlink()
         nas.sudo(f"quloud backup {FOLDERS}").says("cloud is up to date")
         nas.sudo("quloud status --if-lost this-site")

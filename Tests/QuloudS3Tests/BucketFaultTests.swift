@@ -72,7 +72,8 @@ import Testing
 
     @Test func onlyNoSuchKeyInTheRightStoreMeansGone() async throws {
         try await withStore { server, store in
-            for fault in transient.filter({ !$0.hasPrefix("50") }) + lasting + ["unframed"] {
+            for fault in transient.filter({ !$0.hasPrefix("50") }) + lasting + ["unframed"]
+            where fault != "403:InvalidObjectState" {
                 try await server.inject("GET /00/ 99 \(fault)")
                 await expectAbsent { try await store.content(of: blob.name) }
                 if lasting.contains(fault) { #expect(try await server.requests().count == 1, "\(fault)") }
@@ -81,6 +82,14 @@ import Testing
             await expectAbsent { try await store.content(of: blob.name) }
             try await server.inject("GET /00/ 1 404:NoSuchKey")
             #expect(try await store.content(of: blob.name) == blob.bytes)
+        }
+    }
+
+    @Test func anArchivedObjectSaysNothingAboutTheOthers() async throws {
+        try await withStore { server, store in
+            try await server.inject("GET /00/ 99 403:InvalidObjectState")
+            let error = await #expect(throws: BlobStoreError.self) { try await store.content(of: blob.name) }
+            #expect(error?.kind == .failed && error?.isArchived == true)
         }
     }
 

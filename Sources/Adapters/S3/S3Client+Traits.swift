@@ -96,7 +96,9 @@ extension S3Client {
         let request = S3Request(method: "GET", key: nil, query: ["lifecycle": ""])
         let response = try await ask(request, to: "read the lifecycle rules of")
         if response.status == 200 { return S3Lifecycle(response.body, prefix: settings.address.prefix) }
-        let hasNone = response.status == 204 || response.errorCode?.hasPrefix("NoSuchLifecycle") == true
+        // Garage gives no code.
+        let isEmpty = [204, 404].contains(response.status) && response.body.isEmpty
+        let hasNone = isEmpty || response.errorCode?.hasPrefix("NoSuchLifecycle") == true
         return hasNone ? S3Lifecycle() : nil
     }
 
