@@ -87,7 +87,7 @@ actor Overlap {
         let (old, new) = (older.id.short, absence.newer.id.short)
         var text =
             "not restored: it was deleted or moved before snapshot \(new); "
-            + "to get it, run `quloud restore \(old) \(Wording.argument(bytes: path)) --to DIR`"
+            + "to get it, run `quloud restore \(older.id.short) \(Wording.argument(bytes: path)) --to DIR`"
         if case .unknown(let doubt) = absence.verdict {
             text =
                 "restored from snapshot \(old), and may be outdated: the newer snapshot \(new) lacks it, but \(doubt)"
