@@ -47,7 +47,7 @@ import Testing
                 for file in $(find out -type f); do
                     python3 -c "import sqlite3; print('row:', *sqlite3.connect('$file').execute('select d from t').fetchone())"
                 done
-                q backup app --force-read; q accept app; q backup app
+                q backup app --force-read; q accept "$PWD/app"; q backup app
                 """, home: fleet.owner.folder, fleet.owner.settings)
             let lines = outcome.text.split(separator: "\n").filter {
                 $0.wholeMatch(of: /(backup|restore|row|accept): \d+/) != nil
