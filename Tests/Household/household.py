@@ -36,6 +36,9 @@ import jobs
 import lifetime
 import linked_room
 import links
+import manual_daily
+import manual_friends
+import manual_upkeep
 import mounts
 import outages
 import outsiders
@@ -79,6 +82,7 @@ STORIES = {
     "jobs-host-off": jobs.host_off, "broker-crash": outages.broker_crash,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
     "previous-links": versions.previous_links, "places": places.story,
+    "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
     "hardening": hardening.story, "break-in": break_in.story,
@@ -89,7 +93,7 @@ ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.b
 SHORT_FORM = [
     "lifetime", "outsiders",
     "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
-    "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "ipv6", "mount",
+    "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "one-port", "broker-crash",
     "hardening", "break-in",
