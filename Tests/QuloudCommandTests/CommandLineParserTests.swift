@@ -211,8 +211,8 @@ import Testing
         ("forget --keep-within 6m", #"--keep-within: "6m" could mean minutes or months: write "6min" or "6mo""#),
         ("sets edit a --keep-within 6m", #"--keep-within: "6m" could mean minutes or months: write "6min" or "6mo""#),
         ("log trim door --before 6m_ago", #"--before: "6m" could mean minutes or months: write "6min" or "6mo""#),
-        ("grant garden lots", #"SIZE: "lots" is not a size; use a value such as "20 GiB""#),
-        ("grant garden 1,500 GB", #"SIZE: "1,500 GB" could mean 1500 or 1.500: write one of these, without the comma"#),
+        ("quota garden lots", #"SIZE: "lots" is not a size; use a value such as "20 GiB""#),
+        ("quota garden 1,500 GB", #"SIZE: "1,500 GB" could mean 1500 or 1.500: write one of these, without the comma"#),
         ("find a --size big", #"--size: "big" is not a size; use a value such as "20 GiB""#),
         (
             "find a --newer soon",

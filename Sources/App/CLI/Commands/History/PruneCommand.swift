@@ -18,7 +18,8 @@ struct PruneCommand: Command {
             is asked when it returns.
 
             The space is not freed at once. Holders refuse to delete recently stored or renewed chunks until
-            the deletion lock ([owner] deletion_lock) expires, and then keep them in their trash for some more days.
+            the deletion lock ([owner] deletion_lock) expires, and then keep them in their trash for some
+            more days.
 
             Options:
               --dry-run, -n       only show what would be pruned, and the space freed on each holder
