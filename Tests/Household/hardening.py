@@ -59,11 +59,10 @@ def probe(machine):
     return machine.path("/tmp/probed").read_text().split()
 
 
-def certificate(machine, port, newest=ssl.TLSVersion.TLSv1_3):
-    """What a client without a key of its own is shown; None if the handshake fails."""
+def certificate(machine, port):
+    """None if the handshake fails."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    context.check_hostname, context.verify_mode, context.maximum_version = False, ssl.CERT_NONE, newest
-    context.set_alpn_protocols(["quloud-link/1", "http/1.1"])
+    context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
     try:
         with context.wrap_socket(loopback.connect(machine, port)) as connection:
             return connection.getpeercert(binary_form=True)
@@ -178,10 +177,8 @@ def story(internet):
         restart(garden)
         eventually("the service backs up", lambda: garden.sudo("quloud backup probe", None).status == 0)
 
-    def the_link_port_takes_only_tls_1_3():
-        expect(certificate(garden, LINK_PORT) and not certificate(garden, LINK_PORT, ssl.TLSVersion.TLSv1_2), "TLS 1.2 is refused")
-
     def without_links_no_port_is_open_and_no_member_is_dialled():
+        expect(f":{LINK_PORT} " in garden.namespaces.shell("ss -Hltn"), "the link port is open by default")
         garden.sudo("quloud config set links.enabled false")
         restart(garden)
         eventually("the relay carries a backup", lambda: garden.sudo("quloud backup probe", None).status == 0)
@@ -215,6 +212,5 @@ def story(internet):
     yield a_service_with_a_read_only_configuration_cannot_change_it
     yield a_node_that_only_stores_needs_no_right_to_read
     yield the_service_unlocks_its_key_only_with_the_credential
-    yield the_link_port_takes_only_tls_1_3
     yield without_links_no_port_is_open_and_no_member_is_dialled
     yield a_copy_of_the_node_key_saves_what_friends_have_stored

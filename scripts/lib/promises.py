@@ -46,8 +46,17 @@ def test_names(folder: Path) -> set[str]:
     return {f"{file.stem}.{name}" for file in files for name in re.findall(r"\b(?:func|def) (\w+)", file.read_text())}
 
 
+def pages() -> Iterator[tuple[str, str]]:
+    """The name and text of each page of the threat model."""
+    for page in [Path("docs/security.md"), *sorted(Path("docs/spec/threat-model").glob("*.md"))]:
+        yield page.parent.name if page.stem == "README" else page.stem, page.read_text()
+    guide = Path("docs/larger-networks.md").read_text()
+    # Most of this section is a guide, so its subsections need no entries.
+    yield "open-networks", guide.partition("\n## Open networks\n")[2].partition("\n## ")[0].replace("\n### ", "\n")
+
+
 def promise_findings() -> Iterator[Finding]:
     tests = test_names(Path("Tests"))
-    for page in [Path("docs/security.md"), *sorted(Path("docs/spec/threat-model").glob("*.md"))]:
-        index = Path("Tests/Promises", f"{page.parent.name if page.stem == 'README' else page.stem}.txt")
-        yield from page_findings(str(index), index.read_text() if index.exists() else "", page.read_text(), tests)
+    for name, page in pages():
+        index = Path("Tests/Promises", f"{name}.txt")
+        yield from page_findings(str(index), index.read_text() if index.exists() else "", page, tests)
