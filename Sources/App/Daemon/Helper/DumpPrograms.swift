@@ -72,6 +72,8 @@ package struct DumpPrograms: DumpRunner {
             let call = DumpCall(source, password: password)
             if source.server == .mariadb { history = try await Self.examine(source, by: call) }
             run = try await Self.launch(program, call.arguments(withData: withData, history), secret: call.secret)
+        } catch let error as TreeError {
+            throw error
         } catch {
             throw TreeError(.failed, "cannot start \(name): \(Failure(explaining: error).message)")
         }
@@ -126,7 +128,8 @@ package struct DumpPrograms: DumpRunner {
         let output = String(decoding: try await run.read(1 << 20, patience: .seconds(120)), as: UTF8.self)
         let (exit, errors) = await run.wait()
         guard exit == .code(0) else {
-            throw Failure(.failed, errors.isEmpty ? "the server does not answer" : lastLines(of: errors))
+            let said = errors.isEmpty ? "the server does not answer" : lastLines(of: errors)
+            throw TreeError(.failed, "the dump failed: \(said)")
         }
         guard MariaDBGrants(output).showAll(of: source.database) else {
             throw Failure(
