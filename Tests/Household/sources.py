@@ -87,7 +87,7 @@ def story(internet):
     def dumps_are_consistent(server, url):
         name = url.split(":")[0]
         nas.sudo(f"quloud sets add {name} --dump {url} --schedule manual")
-        nas.sudo(f"quloud backup {name}", (1, 3)).says("(?i)password")
+        nas.sudo(f"quloud backup {name}", (1, 3)).says("(?i)the dump failed.*password")
         nas.sudo(f"quloud sets password {url}", given="se:cr\\et\"\n")
         writer = servers.keep_writing(server)
         eventually("money moves", lambda: server.ask("shop", "SELECT money FROM accounts WHERE id = 1") != "100")
