@@ -18,15 +18,14 @@ struct quloud_http {
     void *(*begin)(void *context, const char *target, struct MHD_Connection *connection);
     MHD_AccessHandlerCallback handle;
     MHD_RequestCompletedCallback completed;
-    // With TLS: gets each new socket before the handshake. It must not block.
-    void (*greet)(int socket);
+    // Told of each connection before its handshake, and before its socket is closed. It must not block.
+    MHD_NotifyConnectionCallback notify;
 };
 
-static inline void quloud_http_connected(
-    void *greet, struct MHD_Connection *connection, void **state, enum MHD_ConnectionNotificationCode code) {
-    if (code != MHD_CONNECTION_NOTIFY_STARTED) return;
+// -1 if the library does not tell.
+static inline int quloud_http_socket(struct MHD_Connection *connection) {
     const union MHD_ConnectionInfo *info = MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD);
-    if (info) ((void (*)(int))greet)(info->connect_fd);
+    return info ? info->connect_fd : -1;
 }
 
 static inline struct MHD_Daemon *quloud_http_start(const struct quloud_http *http) {
@@ -34,21 +33,20 @@ static inline struct MHD_Daemon *quloud_http_start(const struct quloud_http *htt
         {MHD_OPTION_HTTPS_MEM_CERT, 0, (void *)http->certificate},
         {MHD_OPTION_HTTPS_MEM_KEY, 0, (void *)http->key},
         {MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)"NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"},
-        {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)quloud_http_connected, (void *)http->greet},
         {MHD_OPTION_END, 0, NULL},
     };
     struct MHD_OptionItem none[] = {{MHD_OPTION_END, 0, NULL}};
     unsigned flags = MHD_USE_THREAD_PER_CONNECTION | MHD_USE_INTERNAL_POLLING_THREAD | MHD_USE_POLL | MHD_USE_ITC;
     if (http->certificate) flags |= MHD_USE_TLS;
-    // The kernel hands over a connection once its first bytes are there, so that `greet` can look at them.
+    // The kernel hands over a connection once its first bytes are there, so that `notify` can look at them.
     int seconds = http->certificate ? 3 : 0;
     setsockopt(http->listening, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof seconds);
     return MHD_start_daemon(
         flags, 0, NULL, NULL, http->handle, http->context, MHD_OPTION_LISTEN_SOCKET, http->listening,
         MHD_OPTION_CONNECTION_LIMIT, http->connections, MHD_OPTION_CONNECTION_TIMEOUT, http->patience,
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, http->memory, MHD_OPTION_URI_LOG_CALLBACK, http->begin, http->context,
-        MHD_OPTION_NOTIFY_COMPLETED, http->completed, http->context, MHD_OPTION_ARRAY, http->certificate ? tls : none,
-        MHD_OPTION_END);
+        MHD_OPTION_NOTIFY_COMPLETED, http->completed, http->context, MHD_OPTION_NOTIFY_CONNECTION, http->notify,
+        http->context, MHD_OPTION_ARRAY, http->certificate ? tls : none, MHD_OPTION_END);
 }
 
 static inline void quloud_http_wait(struct MHD_Connection *connection, unsigned seconds) {
