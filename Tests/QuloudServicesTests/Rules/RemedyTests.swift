@@ -133,17 +133,17 @@ import Testing
                         holdings.filter { $0.chunk == entry?.record.segments[0].chunk.id }.map(\.key))
                 }
                 try await home.perform(DrillRequest(files: 100))
-            }, commands: ["audit", "heal", "drill"]),
+            }, commands: ["audit", "repair", "drill"]),
         .chunksLost: Row(
             cause: { home in
                 for holder in home.holders { holder.blobs.empty() }
                 try await home.perform(AuditRequest())
-            }, commands: ["heal"]),
+            }, commands: ["repair"]),
         .chunksBelowQuorum: Row(
             cause: { home in
                 home.holders[0].blobs.empty()
                 try await home.perform(AuditRequest())
-            }, commands: ["heal"]),
+            }, commands: ["repair"]),
         .replicasUnproved: Row(
             cause: { home in
                 home.tree.write("/home/new", testBytes(5000))
@@ -184,7 +184,7 @@ import Testing
                 try await home.backUp()
                 try await home.addHolder()
                 try await home.lookAround()
-            }, commands: ["heal"], isBare: true),
+            }, commands: ["repair"], isBare: true),
         .holderFull: Row(
             cause: { home in
                 try await home.addHolder { $0.grantBytes = 1 << 20 }
@@ -293,7 +293,7 @@ import Testing
         case "backup": try await home.backUp(argument)
         case "drill": try await home.perform(DrillRequest(sets: argument.isEmpty ? [] : [argument]))
         case "audit": try await home.perform(AuditRequest())
-        case "heal": try await home.perform(HealRequest())
+        case "repair": try await home.perform(HealRequest())
         case "recover": try await home.perform(RecoverRequest())
         case "resume": try await home.perform(PauseRequest(for: nil))
         case "friends lost": try await home.perform(DeclareLostRequest(argument))
