@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Sourced after setup.sh: what only the long form of the household suite needs.
 
+# shellcheck source=scripts/lib/database-releases.sh
 . "$(dirname "${BASH_SOURCE[0]}")/database-releases.sh"
 
 # quloud_long_households: names a router's UPnP daemon, Avahi, database programs, and releases 0.2 and 0.3, which are built once.
