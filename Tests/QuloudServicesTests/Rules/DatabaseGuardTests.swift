@@ -141,6 +141,29 @@ import Testing
         }
     }
 
+    @Test func aBrowsersHistoryAndSourceCodeAreNoDatabasesToGuard() async throws {
+        try await Home.with { home in
+            home.sets[0].before = ""
+            home.tree.write("/home/film", testBytes(3_000_001, seed: 9))
+            write(Self.database(pages: 40), to: "/home/.config/browser/History", in: home)
+            let sizes = ["code/seed.sql": (41_001, 7001), "scratch.sql": (2001, 0), "crash.dmp": (195_001, 3001)]
+            for (name, size) in sizes { write(testBytes(size.0, seed: UInt64(size.0)), to: "/home/\(name)", in: home) }
+            try await home.backUp()
+            write(Self.database(pages: 2, seed: 2), to: "/home/.config/browser/History", in: home)
+            for (name, size) in sizes { write(testBytes(size.1, seed: 3), to: "/home/\(name)", in: home) }
+            #expect(try await home.backUp().shortfall == nil)
+        }
+    }
+
+    @Test func aTrimmedSchemaFailsNoDrill() async throws {
+        try await Home.with { home in
+            write(Array("-- MySQL dump 10.13\nCREATE TABLE t(a int);\n".utf8), to: "/home/schema.sql", in: home)
+            try await home.backUp()
+            let failed = try await home.perform(DrillRequest(files: 1)).flatMap(\.failed)
+            #expect(failed.isEmpty)
+        }
+    }
+
     @Test(arguments: [
         (
             "--\n-- PostgreSQL database dump\n--\n",

@@ -63,6 +63,10 @@ package struct Drill: Sendable {
         for file in files where outcome.differing.contains(file.path) { try await judge(file, of: snapshot, &result) }
         for dump in ends.dumps where !result.failed.contains(dump.path) {
             guard let problem = try await problem(of: dump) else { continue }
+            guard !dump.mayBeEdited else {
+                observer(.note(Note(.backupDoubtful, subject: dump.path.description, problem)))
+                continue
+            }
             if outcome.whole.contains(dump.path) { result.files -= 1 }
             result.failed.append(dump.path)
             observer(.note(Note(.fileUnrestored, subject: dump.path.description, problem)))

@@ -33,6 +33,8 @@ struct DumpEnds: Sendable {
         let path: TreePath
         /// Quloud has run its program, so it is a dump whatever it starts with.
         let isOfServer: Bool
+        /// It is small, and the owner has not named it, so it may be a schema that somebody has trimmed.
+        let mayBeEdited: Bool
         let modifiedSeconds: Int64
         var first: Segment?
         /// Enough for `DumpFormat.endSize`.
@@ -49,12 +51,16 @@ struct DumpEnds: Sendable {
 
     mutating func note(_ record: ManifestRecord) {
         if record.path != nil { isOpen = false }
-        if case .file(let path, let attributes, _, _) = record, path.name.suffix(4).elementsEqual(".sql".utf8) {
+        if case .file(let path, let attributes, let size, _) = record, path.name.suffix(4).elementsEqual(".sql".utf8) {
             let isOfServer = folder?.contains(path) == true
             isOpen = isOfServer || roots.contains(path) || roots.contains(path.parent)
             if found.count > 1000 { found = dumps }
             if isOpen {
-                found.append(Dump(path: path, isOfServer: isOfServer, modifiedSeconds: attributes.modifiedSeconds))
+                let mayBeEdited = !isOfServer && !roots.contains(path) && size < 64 << 10
+                found.append(
+                    Dump(
+                        path: path, isOfServer: isOfServer, mayBeEdited: mayBeEdited,
+                        modifiedSeconds: attributes.modifiedSeconds))
             }
         }
         guard isOpen, var dump = found.popLast() else { return }

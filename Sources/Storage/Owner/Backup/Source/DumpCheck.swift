@@ -47,12 +47,15 @@ struct DumpCheck: Sendable {
         let whole = changes[.base] ?? ContentChange()
         return dumps.union(files).union(index.namedDumps).union(index.stubs).sorted().filter { path in
             guard let change = changes[path] else { return false }
-            let isDatabase = dumps.contains(path) || files.contains(path)
-            let isDump = index.namedDumps.contains(path)
             let isNamed = dumps.contains(path) || roots.contains(path)
-            if isDatabase || isDump, !change.isDated, WarningRule.isEmptiedDatabase(change, isNamed: isNamed) {
+            let isGuarded = isNamed || !isInHiddenFolder(path)
+            let isDatabase = isGuarded && (dumps.contains(path) || files.contains(path))
+            let isDump = isGuarded && index.namedDumps.contains(path)
+            if !change.isDated, WarningRule.isEmptiedDatabase(change, isNamed: isNamed) {
+                if isDatabase { return true }
                 // Any text file may have the name of a dump, and be emptied.
-                if isDatabase || change.before.bytes >= 1 << 10 { return true }
+                let least: Int64 = isNamed ? 1 << 10 : 32 << 10
+                if isDump, change.before.bytes >= least, !mayBeSourceCode(path) { return true }
             }
             guard index.stubs.contains(path) else { return false }
             guard facts.dump != nil || isDump || isKnown else {
@@ -61,11 +64,21 @@ struct DumpCheck: Sendable {
             return WarningRule.isFailedDump(change, hasOutput: isKnown || facts.dump?.output.isEmpty == false)
         }
     }
+
+    /// Browsers and other desktop programs keep their caches there, and clear them.
+    private func isInHiddenFolder(_ path: TreePath) -> Bool {
+        let depth = roots.first { $0.contains(path) }?.names.count ?? 0
+        return path.names.dropLast().dropFirst(depth).contains { $0.first == UInt8(ascii: ".") }
+    }
+
+    private func mayBeSourceCode(_ path: TreePath) -> Bool {
+        path.name.suffix(4).elementsEqual(".sql".utf8) && !roots.contains(path) && !roots.contains(path.parent)
+    }
 }
 
 /// Recognises the usual names of dumps, such as `shop.sql` or `shop-2026-11-01.dump.gz`.
 enum DumpName {
-    private static let endings = [".sql", ".dump", ".pgdump", ".dmp"].map { Array($0.utf8) }
+    private static let endings = [".sql", ".dump", ".pgdump"].map { Array($0.utf8) }
     private static let wrappers = [".gz", ".bz2", ".xz", ".zst", ".lz4"].map { Array($0.utf8) }
 
     static func matches(_ path: TreePath) -> Bool {
