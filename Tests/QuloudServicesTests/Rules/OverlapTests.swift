@@ -52,12 +52,14 @@ import Testing
         }
     }
 
-    enum Cause: CaseIterable { case pattern, formerPattern, unreadable, mount, unmounted, lostSettings }
+    enum Cause: CaseIterable {
+        case pattern, formerPattern, formerPatternAndChange, unreadable, mount, unmounted, lostSettings
+    }
 
     @Test(arguments: Cause.allCases) func whatTheNewerBackupDidNotLookAtIsRestored(cause: Cause) async throws {
         try await withDocs { home in
             switch cause {
-            case .pattern, .formerPattern, .lostSettings: home.sets[0].excludes = ["docs"]
+            case .pattern, .formerPattern, .formerPatternAndChange, .lostSettings: home.sets[0].excludes = ["docs"]
             case .unreadable: home.tree.deny("/data/docs")
             case .unmounted:
                 home.tree.remove("/data/docs")
@@ -68,7 +70,7 @@ import Testing
             }
             if cause != .formerPattern { touch(cause == .mount ? "/data/docs" : "/data", in: home) }
             try await home.backUp("data")
-            if cause == .formerPattern { home.sets[0].excludes = [] }
+            if [.formerPattern, .formerPatternAndChange].contains(cause) { home.sets[0].excludes = [] }
             if cause == .lostSettings { home.sets = [] }
             home.restart()
             #expect(try await home.restored(all: true).count == 4)

@@ -25,6 +25,8 @@ struct AbsenceRule: Sendable {
         var hasCacheTag = false
         /// It is, or contains, a path of a set that is still configured.
         var isStillBackedUp = false
+        /// It is on this machine now, so an exclusion that has been lifted since may explain the gap.
+        var isPresent = false
     }
 
     /// What the newer backup leaves out, according to today's configuration.
@@ -48,6 +50,7 @@ struct AbsenceRule: Sendable {
         if gap.isFolderEmpty, exclusions.mayStopAtMounts || gap.isFolderOld {
             return .unknown("its folder is empty there, and may be a mount point")
         }
+        if gap.isPresent { return .unknown("it is on this machine now") }
         return gap.isStillBackedUp ? .unknown("a backup set still names it") : .deleted
     }
 

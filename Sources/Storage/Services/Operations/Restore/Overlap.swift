@@ -134,6 +134,7 @@ actor Overlap {
         gap.hasCacheTag = content.map { Array($0.path.name) } == [Array("CACHEDIR.TAG".utf8)]
         gap.isStillBackedUp =
             owner.sets.all.contains { $0.name == older.notes.set } && older.roots.contains(where: path.contains)
+        gap.isPresent = (try? await owner.tree.entry(at: older.base.appending(path))) != nil
         return gap
     }
 
