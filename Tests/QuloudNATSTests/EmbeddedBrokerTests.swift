@@ -101,6 +101,23 @@ struct EmbeddedBrokerTests {
         await broker.stop()
     }
 
+    /// A reload cancels a start that is under way.
+    @Test func aCancelledStartLeavesTheStoreAlone() async throws {
+        let folder = try TestFolder()
+        let broker = EmbeddedBroker(Self.config(try #require(NATSServers.all.first), folder))
+        try await broker.start()
+        await broker.stop()
+        try folder.write("broker/server/store/kept", "")
+        let start = Task { () -> BrokerError.Kind? in
+            withUnsafeCurrentTask { $0?.cancel() }
+            do throws(BrokerError) { try await broker.start() } catch { return error.kind }
+            return nil
+        }
+        #expect(await start.value != .notReady)
+        #expect(access(folder.path + "/broker/server/store/kept", F_OK) == 0)
+        await broker.stop()
+    }
+
     /// A machine that boots with a wrong clock rejects its own certificate until the clock is set.
     @Test(arguments: NATSServers.all)
     func aRejectedCertificateLeavesTheStoreAlone(_ binary: String) async throws {

@@ -299,7 +299,7 @@ package actor EmbeddedBroker {
     private func waitUntilReady(_ child: any ServerProcess) async throws(BrokerError) {
         let deadline = ContinuousClock.now + Self.readyMax
         var last = "no response"
-        while ContinuousClock.now < deadline, !stopping {
+        while ContinuousClock.now < deadline, !stopping, !Task.isCancelled {
             guard child.exit == nil else {
                 throw BrokerError(.cannotStart, "nats-server exited during startup: \(files.logTail())")
             }
@@ -319,7 +319,7 @@ package actor EmbeddedBroker {
             }
             try? await Task.sleep(for: .milliseconds(20))
         }
-        throw stopping ? BrokerError(.stopped, "stopped") : BrokerError(.notReady, last)
+        throw stopping || Task.isCancelled ? BrokerError(.stopped, "stopped") : BrokerError(.notReady, last)
     }
 
     private static func connect(_ settings: NATSSettings, _ name: String) async throws(NATSError) -> NATSConnection {
