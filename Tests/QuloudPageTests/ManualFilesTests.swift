@@ -18,9 +18,14 @@ import Testing
         #expect(text(response).contains("\"openapi\""))
     }
 
+    @Test func theFolderLeadsToTheContents() async {
+        let response = await files.answer([])
+        #expect(response.status == 302 && response.headers["Location"] == "/manual/index.html")
+    }
+
     /// The checkout has a tsconfig.json beside the folder.
     @Test(arguments: [
-        [], ["reference"], ["missing.html"], ["README.md"], ["..", "tsconfig.json"], ["../tsconfig.json"],
+        ["reference"], ["missing.html"], ["README.md"], ["..", "tsconfig.json"], ["../tsconfig.json"],
         ["reference/../../tsconfig.json"], ["README.md\0.html"], [String(repeating: "a", count: 5000) + ".html"],
     ])
     func nothingElseIsServed(names: [String]) async {

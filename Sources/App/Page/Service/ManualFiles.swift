@@ -20,6 +20,7 @@ package struct ManualFiles: Sendable {
 
     /// - Parameter names: the parts of the address behind `/manual`.
     package func answer(_ names: [String]) async -> HTTPResponse {
+        guard !names.allSatisfy(\.isEmpty) else { return Self.contents }
         guard names.allSatisfy(Self.isPlain), let ending = names.last?.split(separator: ".").last,
             let type = Self.types[ending]
         else { return .failure(Self.noSuchPage) }
@@ -42,6 +43,10 @@ package struct ManualFiles: Sendable {
         }
         guard ![ENOENT, ENOTDIR, ENAMETOOLONG].contains(error.code) else { return Self.noSuchPage }
         return Failure(.failed, "cannot read the manual: \(error)", hint: "install Quloud again")
+    }
+
+    private static var contents: HTTPResponse {
+        HTTPResponse("text/plain", .bytes([]), status: 302, headers: ["Location": "/manual/index.html"])
     }
 
     private static let noSuchPage = Failure(
