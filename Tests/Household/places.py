@@ -80,6 +80,10 @@ def story(internet):
         nas.sudo(changes["rootCommand"])
         expect(nas.path("/srv/app/compose.override.yaml").exists(), "root's command restores it")
 
+    def the_target_of_roots_restore_is_not_the_services():
+        nas.sudo("quloud restore latest --to /srv/new/target")
+        expect(shell("stat -c %U:%G /srv/new /srv/new/target").split() == ["root:root"] * 2, "both new folders are root's")
+
     def a_new_disk_takes_its_owner_and_files():
         for disk in Disk(internet, "old"), Disk(internet, "new"):
             disk.plug(nas, "/mnt/data")
@@ -90,6 +94,12 @@ def story(internet):
         expect(preview()["refused"]["count"] == 0, "the preview expects no refusal")
         through_helper("", 0)
         expect(shell("stat -c %U /mnt/data /mnt/data/a").split() == ["ada", "ada"], "both are ada's again")
+        for _ in range(2):
+            with Client(nas) as client:
+                newest = client.does("restores")["restores"][0]["id"]
+            nas.sudo(f"{AS_NODE} env -C / quloud restores undo {newest}")
+            expect(not (disk.path / "a").exists() and shell("stat -c %U /mnt/data") == "root\n", "the undo takes both back")
+            through_helper("", 0)
 
     def no_default_acl_lets_the_node_delete_later_files():
         own, group = (int(shell(f"id {which} quloud")) for which in ("-u", "-g"))
@@ -161,6 +171,7 @@ def story(internet):
 
     yield no_login_returns_to_a_home_under_another_name
     yield a_folder_that_was_given_to_root_stays_as_it_is
+    yield the_target_of_roots_restore_is_not_the_services
     yield a_new_disk_takes_its_owner_and_files
     yield no_default_acl_lets_the_node_delete_later_files
     yield the_preview_says_who_gets_a_former_users_file

@@ -23,16 +23,23 @@ func temporaryName(_ prefix: String) -> [UInt8] {
 }
 
 /// Opens the directory at `path`, made with its parents where missing. Each new name is made durable.
-func openMakingDirectories(_ path: [UInt8], mode: UInt16 = 0o700) throws(Errno) -> FileDescriptor {
+func openMakingDirectories(_ path: [UInt8], mode: UInt16 = 0o700, forRoot: Bool = false) throws(Errno) -> FileDescriptor
+{
     do {
         return try FileDescriptor.open(path.forSystem, O_RDONLY | O_DIRECTORY)
     } catch  where error.code == ENOENT {
         let (parentPath, name) = path.parentAndName
         // A path that ends in nothing has no name that could be made.
         guard !name.isEmpty else { throw error }
-        let parent = try openMakingDirectories(parentPath, mode: mode)
+        let parent = try openMakingDirectories(parentPath, mode: mode, forRoot: forRoot)
         do {
             try parent.makeDirectory(name, mode: mode_t(mode))
+            if forRoot, let made = try? parent.openDirectory(name), let found = try? made.status(),
+                found.user == geteuid()
+            {
+                // A group that the parent has passed on stays.
+                try? made.setOwner(user: 0, group: found.group == getegid() ? 0 : nil)
+            }
             // The umask is that of the node, which keeps its own files private. An inherited setgid bit stays.
             if let made = try? parent.openDirectory(name), let found = try? made.status().permissions,
                 found & mode != mode

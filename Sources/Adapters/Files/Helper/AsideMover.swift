@@ -12,10 +12,11 @@ final class AsideMover {
     init(_ ground: HelperGround, _ journal: RestoreJournal) { (self.ground, self.journal) = (ground, journal) }
 
     /// A folder must be empty. Does nothing if there is no such entry.
-    func setAside(_ path: TreePath) throws(TreeError) {
+    /// - Parameter isRestored: a restore has made it, which may have been onto root's empty disk.
+    func setAside(_ path: TreePath, isRestored: Bool = false) throws(TreeError) {
         let (passed, passedName) = try ground.reach(path)
         guard let kind = try ground.status(of: passedName, in: passed)?.kind else { return }
-        let (directory, name) = try ground.place(path, isFolder: kind == .directory)
+        let (directory, name) = try ground.place(path, isFolder: kind == .directory || isRestored)
         guard let old = try ground.status(of: name, in: directory) else { return }
         guard old.kind == kind else { throw TreeError(.changed, "was replaced during the restore") }
         try ground.folder.refuseOther(name, in: directory)

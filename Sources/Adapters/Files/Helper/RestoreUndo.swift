@@ -13,6 +13,8 @@ struct RestoreUndo {
     /// Files that have changed since the restore.
     private var staying: Set<TreePath> = []
     private var hasReachedLogs = false
+    /// The steps are the journal's, and not inferred from what lies aside.
+    private var isJournalled = true
     /// Entries that the journal names, and that are still aside.
     private var waiting: Set<TreePath> = []
 
@@ -31,6 +33,7 @@ struct RestoreUndo {
         defer { writer.close() }
         var undo = RestoreUndo(ground: ground, writer: writer, record: record)
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
+        undo.isJournalled = false
         for position in record.asideFolders.indices { undo.takeBackUnrecorded(below: .base, from: position) }
         if record.written == nil { undo.report.wasInterrupted = true }
         undo.hasReachedLogs = true
@@ -111,7 +114,7 @@ struct RestoreUndo {
                 staying.insert(path)
                 throw TreeError(.changed, "has changed since the restore, and stays")
             }
-            try writer.mover.setAside(path)
+            try writer.mover.setAside(path, isRestored: isJournalled)
             report.removed += 1
         case .madeFolder:
             guard try present(path)?.kind == .directory else { return removeUnnamed(in: path.parent) }

@@ -40,7 +40,8 @@ final class RestoreFolder: Sendable {
         self.keepsOpen = keepsOpen
         isNew = (try? FileDescriptor.open(path.forSystem, O_RDONLY | O_DIRECTORY)) == nil
         // What is restored into it has its own modes, and its owners must be able to reach it.
-        root = try openMakingDirectories(path, mode: 0o755)
+        // Root's command runs as the node's user, who must not own the top of what it restores.
+        root = try openMakingDirectories(path, mode: 0o755, forRoot: ProcessUser.hasRightsOfRoot)
         self.overwrite = overwrite
         usesUnnamedFiles = (try? root.openUnnamed(mode: 0o600)) != nil && access("/proc/self/fd", X_OK) == 0
     }

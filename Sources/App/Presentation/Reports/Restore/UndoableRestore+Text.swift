@@ -32,7 +32,9 @@ extension UndoReport {
             "\(HumanText.count(problems, "file or folder was", "files or folders were")) not put back as before"
         return Failure(
             .partly, [summary] + reasons.prefix(10).map { SafeText.line($0) },
-            hint: "move away what is in the way, then undo again")
+            hint:
+                "move away what is in the way, then undo again; for what only root can restore, use `sudo quloud restores undo ID`"
+        )
     }
 }
 

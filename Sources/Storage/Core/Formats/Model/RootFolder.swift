@@ -9,7 +9,9 @@ package enum RootFolder: Sendable {
 
     /// - Parameter isAllowed: root has named it as a folder to restore to.
     package init(names: [[UInt8]], hasFilesOfRoot: Bool, isMountPoint: Bool, isAllowed: Bool) {
-        if isMountPoint, names.allSatisfy({ $0.elementsEqual("lost+found".utf8) }) {
+        if isMountPoint,
+            names.allSatisfy({ $0.elementsEqual("lost+found".utf8) || RestoreLeftover.isReserved($0[...]) })
+        {
             self = .blank
         } else {
             // The top of a disk has such files of root's as its quotas.
