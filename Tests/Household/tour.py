@@ -133,7 +133,7 @@ class Tour:
                f"replicas that are no longer new are compared with the local files: {compared}")
         check = self.json("quloud check")[0]
         expect(check["valid"] == check["challenged"] > 0, f"check audits too: {check}")
-        expect(self.json("quloud heal")[0]["stillBelow"] == 0, "nothing is left to heal")
+        expect(self.json("quloud repair")[0]["stillBelow"] == 0, "nothing is left to repair")
         drill = self.json("quloud drill")[0]
         expect(drill["compared"] > 0 and not drill["failed"], f"the drill compared files: {drill}")
 
@@ -390,7 +390,7 @@ class Tour:
         expect(stored["bytes"] > 2_000_000, f"garden stores hub's files: {stored}")
         scrub = self.json("quloud scrub")[0]
         expect(scrub["chunks"] >= stored["chunks"] and scrub["damaged"] == 0, f"all of it is sound: {scrub}")
-        expect(self.json("quloud grant hub 1GiB")[0]["grantBytes"] == 1 << 30, "the grant is set")
+        expect(self.json("quloud quota hub 1GiB")[0]["grantBytes"] == 1 << 30, "the grant is set")
         expect(self.json("quloud grant attic 200 GB")[0]["grantBytes"] == 200 * 10**9, "a size needs no quotes")
         self.sudo("quloud friends").says(r"hub .* 1(\.00)? GiB")
 
