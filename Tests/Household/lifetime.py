@@ -209,7 +209,8 @@ def lost_packs_are_found_and_replaced(home):
         max(packs, key=lambda pack: pack.stat().st_size).unlink()
     home.half_a_year_passes()
     expect(any(int(event["fields"]["lost"]) for event in home.events("audit.finished")), "an audit has found the loss")
-    expect(any(int(event["fields"]["replicas"]) for event in home.events("heal.finished")), "a repair has made it good")
+    # By a repair, or by a scheduled backup that was running when the audit found it.
+    expect(home.status()["owner"]["chunksBelowQuorum"] == 0, "the replicas have been replaced")
 
 
 def the_remaining_years_pass(home):
