@@ -120,7 +120,8 @@ extension SystemTests {
         @Test func aSlowHolderProvesEverythingAndHoldsUpNobody() async throws {
             try await World.with(holders: 1) { world, holders in
                 let slow = try await world.join(2, edit: { $0.auditRate = 4000 })
-                let owner = try world.owner {
+                // How many audits it takes depends on the samples that they draw.
+                let owner = try world.owner(entropy: SeededEntropy(seed: 7)) {
                     $0.quorum = 2
                     $0.chunkSizes = ChunkSizes(least: 16_384, average: 32_768, most: 65_536, bundled: 1024)
                 }

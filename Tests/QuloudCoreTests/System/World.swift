@@ -54,10 +54,11 @@ final class World: Sendable {
     ///   - connection: that of another owner, to be the same member.
     func owner(
         _ root: UInt8 = 1, catalog: InMemoryOwnerCatalog = InMemoryOwnerCatalog(), ownNode: NodeID? = nil,
-        connection: SimulatedConnection? = nil,
+        connection: SimulatedConnection? = nil, entropy: any Entropy = SystemEntropy(),
         edit: (inout OwnerSettings) -> Void = { _ in }
     ) throws -> TestOwner {
-        try TestOwner(root, catalog, connection ?? fabric.owner(), in: self, ownNode: ownNode, edit: edit)
+        try TestOwner(
+            root, catalog, connection ?? fabric.owner(), in: self, ownNode: ownNode, entropy: entropy, edit: edit)
     }
 
     /// Otherwise the test fails if a holder has refused a request as too large.
@@ -161,7 +162,7 @@ struct TestOwner: Sendable {
 
     fileprivate init(
         _ root: UInt8, _ catalog: InMemoryOwnerCatalog, _ connection: SimulatedConnection, in world: World,
-        ownNode: NodeID?,
+        ownNode: NodeID?, entropy: any Entropy,
         edit: (inout OwnerSettings) -> Void
     ) throws {
         var settings = OwnerSettings()
@@ -173,7 +174,7 @@ struct TestOwner: Sendable {
         time = world.time
         context = OwnerContext(
             keys: try Fixture.owner([UInt8](repeating: root, count: 32)), catalog: catalog, fabric: connection,
-            time: world.time, entropy: SystemEntropy(), settings: settings, ownNode: ownNode, databases: databases)
+            time: world.time, entropy: entropy, settings: settings, ownNode: ownNode, databases: databases)
     }
 
     private var observer: Observer {
