@@ -7,7 +7,7 @@ import QuloudTestKit
 import Testing
 
 @Suite struct SuccessionTests {
-    /// Whoever answers at the successor's address. It has the real notice and roster, which any guest or member can get.
+    /// An impostor at the successor's address. It has the real notice and roster, which any guest or member can get.
     private struct Broker: BrokerVisitor {
         let shown: [UInt8]
         let notice: [UInt8]

@@ -157,7 +157,7 @@ package struct BrokerConfig: Sendable, Equatable {
         return edited
     }
 
-    /// Whoever comes without credentials.
+    /// A client without credentials.
     static let doorUser = "door"
     private static let door = userName(doorUser)
 

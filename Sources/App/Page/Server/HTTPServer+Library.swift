@@ -4,7 +4,7 @@ import CMicroHTTPD
 extension HTTPServer {
     private static let headMax = 32 << 10
 
-    /// The server's threads end before `stop` returns, and whoever starts one stops it.
+    /// The server's threads end before `stop` returns, which the caller must call.
     func startLibrary(on listening: Int32, _ tls: TLS?) -> OpaquePointer? {
         var http = quloud_http()
         http.listening = listening

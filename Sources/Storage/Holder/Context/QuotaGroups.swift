@@ -76,7 +76,7 @@ extension HolderContext {
     }
 }
 
-/// Whoever renews a holding takes it over, since its owner may have come back on another machine. A stranger takes over
+/// A node that renews a holding takes it over, since its owner may be on another machine now. A stranger takes over
 /// only what fits into its quota, or a second seat could empty the first one's again and again.
 struct Renewer {
     let tag: [UInt8]

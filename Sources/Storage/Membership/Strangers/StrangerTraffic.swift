@@ -142,7 +142,7 @@ package final class StrangerTraffic: Sendable {
     }
 
     /// The oldest go, which a stranger that has lost its line leaves behind.
-    /// - Parameter isInformed: the server has just answered, so whoever is still unknown has not logged in.
+    /// - Parameter isInformed: the server has just answered, so a client that is still unknown has not logged in.
     private func closeExcess(isInformed: Bool) {
         for (client, all) in Dictionary(grouping: live, by: { $0.user.value?.client }) {
             if case .stranger = client {

@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 
-/// A rewrite keeps a snapshot's id, so whoever has the owner's keys can empty a snapshot without forgetting it.
+/// A rewrite keeps a snapshot's id, so anyone with the owner's keys can empty a snapshot without forgetting it.
 /// Nothing shows which version is the true one, so each becomes a snapshot of its own.
 struct EarlierVersions {
     /// The lists, in which no id has two versions any more.

@@ -81,7 +81,7 @@ package struct Recover: Sendable {
         }
     }
 
-    /// Whoever had the keys can have signed anything. What a newer version has written looks the same, so it takes both.
+    /// An intruder can have signed anything. What a newer version has written looks the same, so it takes both.
     private var skipsMalformed: Bool { withForgotten && withoutList }
 
     private static func isMalformed(_ error: any Error) -> Bool {

@@ -116,7 +116,7 @@ package actor ManifestWriter {
         try await write(ready)
     }
 
-    /// Starts `opening` anew, with room for so many items and segments.
+    /// Resets `opening`, with room for so many items and segments.
     func keepOpening(upTo room: Int) { (opening, openingRoom) = ([], room) }
 
     /// - Parameter items: those that were to be added next.

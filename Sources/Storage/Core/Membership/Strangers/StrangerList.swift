@@ -61,7 +61,7 @@ package struct StrangerList: Sendable, Equatable {
         self.changes = changes
     }
 
-    /// Whoever has a seat gets it back, even if the door is closed or the network is full. A seat that has used up its
+    /// A stranger gets its seat back, even if the door is closed or the network is full. A seat that has used up its
     /// ids joins as a new stranger does, because that is the price of a new quota.
     /// - Returns: false if only the proof of work is missing.
     package mutating func join(

@@ -1,7 +1,7 @@
 import QuloudCore
 
 /// Finds the dumps and databases that have lost their content from one snapshot to another. It needs only the snapshots,
-/// so it also works after a recovery, and when every file was read anew.
+/// so it also works after a recovery, and when every file was read again.
 struct DumpCheck: Sendable {
     private let roots: Set<TreePath>
     private let facts: SourceFacts

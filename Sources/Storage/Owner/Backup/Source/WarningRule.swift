@@ -21,7 +21,7 @@ enum WarningRule {
         change.before.bytes >= (hasOutput ? 1 << 10 : 64 << 10) && isStub(change) && change.hasLostMostBytes
     }
 
-    /// A dump of an empty database still has a heading, and its program may have made all tables anew.
+    /// A dump of an empty database still has a heading, and its program may have recreated all tables.
     /// - Parameter isNamed: the owner has asked for this very database. Other ones may be caches, which shrink at times.
     static func isEmptiedDatabase(_ change: ContentChange, isNamed: Bool) -> Bool {
         let (least, divisor): (Int64, Int64) = isNamed ? (1 << 10, 2) : (32 << 10, 4)
@@ -29,7 +29,7 @@ enum WarningRule {
         return (hasShrunk || isEmptied(change)) && change.hasLostMostBytes
     }
 
-    /// Whether a file that is now a stub was most of its series. Then it matters, whatever it is and whoever wrote it.
+    /// Whether a file that is now a stub was most of its series. Then it matters, whatever its name or origin.
     static func isEmptiedMainFile(_ change: ContentChange, whole: ContentChange) -> Bool {
         isFailedDump(change, hasOutput: false) && change.before.bytes > whole.before.bytes / 2
             && whole.after.bytes < whole.before.bytes / 2
