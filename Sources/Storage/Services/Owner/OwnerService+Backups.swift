@@ -1,0 +1,93 @@
+import QuloudCore
+import QuloudOwner
+import QuloudRuntime
+import QuloudSystem
+
+/// Backups and restores.
+extension OwnerService {
+    /// - Parameters:
+    ///   - source: where the paths are, if not on this machine.
+    ///   - settings: other than the usual ones, for this backup.
+    package func backup(
+        _ task: BackupTask, from source: (any SourceTree)? = nil, with settings: OwnerSettings? = nil,
+        observer: @escaping Observer
+    ) async throws -> BackupResult {
+        let tree = source ?? task.view(of: tree)
+        let context = await (settings.map(context.with) ?? context).makingDoWithStores()
+
+        var task = task
+        task.isRereadable = source == nil
+        do {
+            return try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
+                [task] observer, turn in
+                try await history.watching {
+                    try await Backup(context, tree: tree, turn: turn, stop: stop, observer: observer).run(task)
+                }
+            }
+        } catch is BackupStopped {
+            // It ends with all other work, so that it does not count as a failure.
+            await untilCancelled()
+            throw CancellationError()
+        }
+    }
+
+    /// Before the node stops: has running backups make a checkpoint. They then wait to be cancelled.
+    package func checkpointBackups() async {
+        guard await !stop.ask(context.time) else { return }
+        logger.tellFailure(
+            of: "checkpoint", Failure(.partly, "the holders did not take it in time"),
+            saying: "a backup was stopped without a new partial snapshot; the next one resumes it")
+    }
+
+    package func restore(
+        _ snapshot: Snapshot, _ paths: [TreePath], into target: any RestoreTree, observer: @escaping Observer,
+        namedMax: Int = 100, without superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil,
+        accounts: AccountMap = AccountMap()
+    ) async throws -> RestoreProgress {
+        try requireStore()
+        let context = await context.makingDoWithStores()
+        let (result, took) = try await timed {
+            try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
+                try await Restore(
+                    context, target: target, observer: shown.observer, namedMax: namedMax, accounts: accounts
+                )
+                .run(snapshot, select: paths, without: superseded, filter: filter)
+            }
+        }
+        tell(result, of: snapshot, took)
+        await note(
+            .snapshotRestored(
+                SnapshotRecord(snapshot), files: UInt64(clamping: result.files), bytes: UInt64(clamping: result.bytes),
+                failed: UInt64(clamping: result.problems)))
+        return result
+    }
+
+    /// - Parameters:
+    ///   - paths: as somebody named them: absolute.
+    ///   - patterns: besides those of the configuration.
+    ///   - caseless: further patterns, which ignore letter case.
+    func task(backingUp paths: [[UInt8]], without patterns: [[UInt8]], orAnyCaseOf caseless: [[UInt8]] = []) async
+        -> BackupTask
+    {
+        var task = BackupTask([])
+        for path in paths {
+            do throws(TreeError) {
+                task.paths.append(try await tree.resolve(path))
+            } catch {
+                task.unreadable.append(RootUnreadable(path: path, error: error))
+            }
+        }
+        let exact = folders.excludes.map { Array($0.utf8) } + patterns
+        for (index, source) in (exact + caseless).enumerated() {
+            var pattern = ExcludePattern(folders.home.expanding(pattern: source), ignoresCase: index >= exact.count)
+            // Folders are named by the places that their links lead to: so are patterns.
+            if let folder = pattern.absoluteFolder {
+                pattern = pattern.leading(to: await tree.resolvePresent(folder.isEmpty ? [UInt8(ascii: "/")] : folder))
+            }
+            task.excludes.append(pattern)
+        }
+        task.host = folders.host
+        task.own = folders.own + folders.mounts()
+        return task
+    }
+}
