@@ -30,7 +30,7 @@ actor GivenTokens {
     private let keys: NodeKeys
     private let records: RepairRecords
     private let revocations: Revocations
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     private var exchanges: [RepairTokenID: Exchange] = [:]
     private(set) var problems: [RepairTokenID: String] = [:]
     private static let comparedEvery: Duration = .seconds(6 * 3600)
@@ -44,8 +44,8 @@ actor GivenTokens {
     func give(to delegate: NodeID, for span: Duration, rebuildsPieces: Bool = false, by owner: OwnerService)
         async throws -> GivenToken
     {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         let (settings, now, secret) = (owner.context.settings, owner.context.time.now, owner.context.entropy.bytes32())
         let terms = RepairToken.Terms(
             delegate: delegate, issued: now, expires: now.advanced(by: span), lease: settings.lease,
@@ -71,8 +71,8 @@ actor GivenTokens {
     /// A delegate that is offline is no failure: status reports it.
     /// - Parameter isForced: do not wait until an exchange is due.
     func tend(for owner: OwnerService, isForced: Bool = false) async throws {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         for token in try await current(of: owner).map(\.token) {
             do { try await update(token, isForced: isForced, by: owner) } catch {
                 try Task.checkCancellation()

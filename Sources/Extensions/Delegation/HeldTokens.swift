@@ -10,7 +10,7 @@ final class HeldTokens: Sendable {
     /// Tokens whose owners have asked for sections, and so can handle more marks than fit into one message.
     private let sectioned = Mutex<Set<RepairTokenID>>([])
     /// Held for each change.
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     private static let index = "held"
     /// An owner has two while it replaces one.
@@ -227,8 +227,8 @@ final class HeldTokens: Sendable {
     }
 
     private func locked<Value>(_ body: () async throws -> Value) async throws -> Value {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         return try await body()
     }
 

@@ -17,7 +17,7 @@ actor Revocations {
 
     private let records: RepairRecords
     private let friends: FriendBook
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     /// By uptime.
     private var triedAt: [RepairTokenID: Duration] = [:]
 
@@ -84,8 +84,8 @@ actor Revocations {
             nodes, .revoke(secret: given.secret))
         let done = responses.filter { $0.value == .done }.keys
         guard !done.isEmpty else { return }
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         let all = try await confirmed(given.token.id).union(done).sorted()
         try await records.write("confirmed-\(given.token.id)") { @Sendable writer in
             writer.put(counted: all) { $0.put($1) }

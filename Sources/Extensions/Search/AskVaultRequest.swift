@@ -17,8 +17,8 @@ package struct AskVaultRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PassagesReport {
         let search = try node.extensions.required(SearchExtension.self)
-        try await search.turn.enter(1)
-        defer { search.turn.leave(1) }
+        try await search.turn.lock()
+        defer { search.turn.unlock() }
         return try await search.search(vault).ask(question, continues: false, answers: answers, at: nil).0
     }
 }

@@ -19,7 +19,7 @@ package struct SearchExtension: NodeExtension {
 
     package var tools = VaultSearch.Tools()
     /// Each question may load a model, so they take turns.
-    let turn = ByteGate(capacity: 1)
+    let turn = AsyncLock()
 
     package init() {}
 

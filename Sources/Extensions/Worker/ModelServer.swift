@@ -60,9 +60,8 @@ package struct ModelServer: Embedder, LanguageModel {
 
     package func embed(_ texts: [String]) async throws -> [[Float]] {
         var vectors: [[Float]] = []
-        for start in stride(from: 0, to: texts.count, by: Self.batch) {
-            let answer: EmbeddingCall.Answer = try await post(
-                Embedding(model: model, input: Array(texts[start...].prefix(Self.batch))), to: "embeddings")
+        for page in texts.pages(of: Self.batch) {
+            let answer: EmbeddingCall.Answer = try await post(Embedding(model: model, input: page), to: "embeddings")
             vectors += answer.vectors
         }
         return vectors

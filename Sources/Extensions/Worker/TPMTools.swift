@@ -12,7 +12,7 @@ package final class TPMTools: Attester {
     private let enrolment: SystemPath
     private let supplied: Endorsement
     /// A TPM takes one command at a time, and has room for few objects.
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     /// The saved context of the attestation key, which is good until the TPM is reset.
     private let context = Mutex<[UInt8]?>(nil)
 
@@ -157,8 +157,8 @@ package final class TPMTools: Attester {
 
     private func taking<Value>(_ work: () async throws -> Value) async throws(JobError) -> Value {
         do {
-            try await turn.enter(1)
-            defer { turn.leave(1) }
+            try await turn.lock()
+            defer { turn.unlock() }
             return try await work()
         } catch {
             throw error as? JobError ?? JobError(.tpmUnavailable, "\(error)")

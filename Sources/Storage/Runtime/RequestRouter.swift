@@ -26,7 +26,7 @@ package final class RequestRouter: Sendable {
     private let replays = ReplayCache()
     /// An owner that restores asks for twenty chunks at a time.
     private let turns = FairTurns<NodeID>(width: 8, waitingMax: 48)
-    private let listening = ByteGate(capacity: 1)
+    private let listening = AsyncLock()
 
     package init(as keys: NodeKeys, time: any TimeSource, note: @escaping @Sendable (Note) -> Void) {
         self.keys = keys
@@ -46,8 +46,8 @@ package final class RequestRouter: Sendable {
 
     /// Listens until cancelled or the fabric closes. Of several callers, one listens for all routes and the others wait.
     package func listen(on fabric: any HolderFabric) async throws(FabricError) {
-        guard (try? await listening.enter(1)) != nil else { return }
-        defer { listening.leave(1) }
+        guard (try? await listening.lock()) != nil else { return }
+        defer { listening.unlock() }
         try await fabric.serve(as: keys.id) { [self] question in
             let chosen = routes.withLock { $0 }.first { $0.routes.handler(question.kind) != nil }
             guard let chosen else { return nil }

@@ -22,8 +22,8 @@ package final class Supervisor<Settings: Sendable>: Sendable {
     private let note: @Sendable (Note) -> Void
     private let willStop: @Sendable (ComponentName) async -> Void
     private let fatal = Promise<Void>()
-    private let stopping = ByteGate(capacity: 1)
-    private let reconfiguring = ByteGate(capacity: 1)
+    private let stopping = AsyncLock()
+    private let reconfiguring = AsyncLock()
 
     /// How long new settings wait for a component to start with them. A slower one is left to go on.
     private static var startPatience: Duration { .seconds(120) }
@@ -66,8 +66,8 @@ package final class Supervisor<Settings: Sendable>: Sendable {
     package func reconfigure(
         _ new: Settings, affecting affected: Set<ComponentName>, restarting forced: Set<ComponentName> = []
     ) async throws -> [ComponentName] {
-        try await reconfiguring.enter(1)
-        defer { reconfiguring.leave(1) }
+        try await reconfiguring.lock()
+        defer { reconfiguring.unlock() }
         // A caller that goes away must not leave the change half done.
         return try await Task {
             let old = settings
@@ -107,8 +107,8 @@ package final class Supervisor<Settings: Sendable>: Sendable {
     /// Stops the components and those that need them, and lets them start again. Returns those that were running.
     @discardableResult
     private func restart(_ names: Set<ComponentName>) async -> [ComponentName] {
-        guard (try? await stopping.enter(1)) != nil else { return [] }
-        defer { stopping.leave(1) }
+        guard (try? await stopping.lock()) != nil else { return [] }
+        defer { stopping.unlock() }
         var chosen: [Entry] = []
         change { state in
             var names = names

@@ -41,7 +41,7 @@ package actor EmbeddedBroker {
     private var stopping = false
     /// The configuration and certificates of the last reload that the server confirmed.
     private var loaded: [ServerFile: [UInt8]] = [:]
-    private let reloading = ByteGate(capacity: 1)
+    private let reloading = AsyncLock()
     private var checkup = ServerCheckup()
     private var checkedAt = ContinuousClock.now
     private var listeners: [AsyncStream<State>.Continuation] = []
@@ -111,8 +111,8 @@ package actor EmbeddedBroker {
     }
 
     private func reload() async throws(BrokerError) {
-        guard (try? await reloading.enter(1)) != nil else { return }
-        defer { reloading.leave(1) }
+        guard (try? await reloading.lock()) != nil else { return }
+        defer { reloading.unlock() }
         // A server that starts reads the newest files by itself.
         guard case .running = state, let child else { return }
         let inputs = try serverFiles()
@@ -133,8 +133,8 @@ package actor EmbeddedBroker {
     /// The server logs every login and message that it refuses, so anybody can make its log grow.
     private func trimLog() async {
         // A reload reads its outcome there.
-        guard (try? await reloading.enter(1)) != nil else { return }
-        defer { reloading.leave(1) }
+        guard (try? await reloading.lock()) != nil else { return }
+        defer { reloading.unlock() }
         files.trimLog()
     }
 

@@ -25,7 +25,7 @@ final class Provisioning: Sendable {
     private let log: FabricLog
     private let state = Mutex(State())
     /// Consumers are made one after the other: the client library may swallow one of two refusals at the same moment.
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     /// Until then a cluster may still find its servers, and streams are not made with fewer copies: members that may not
     /// change a stream could never give it more.
     private var clusterIsComplete: ContinuousClock.Instant { (connection.state.reconnectedAt ?? began) + .seconds(30) }
@@ -198,8 +198,8 @@ final class Provisioning: Sendable {
     /// Makes a consumer unless it is known to exist.
     func ensure(_ consumer: FabricConsumer) async throws(NATSError) {
         guard !isKnown(consumer) else { return }
-        do { try await turn.enter(1) } catch { throw NATSError(.cancelled, "create consumer", consumer.text) }
-        defer { turn.leave(1) }
+        do { try await turn.lock() } catch { throw NATSError(.cancelled, "create consumer", consumer.text) }
+        defer { turn.unlock() }
         guard !isKnown(consumer) else { return }
         let reconnects = jetStream.connection.state.reconnects
         do throws(NATSError) {

@@ -29,9 +29,9 @@ extension SQLiteOwnerCatalog {
     private static func replace(
         _ rows: [ReplicaRow], _ database: Database, by change: (ReplicaRow.Standing) -> ReplicaRow.Standing?
     ) throws(DatabaseError) {
-        for start in stride(from: 0, to: rows.count, by: 64) {
+        for page in rows.pages(of: 64) {
             var edit = ReplicaEdit(database)
-            for row in rows[start...].prefix(64) {
+            for row in page {
                 for number in row.numbers { try edit.set(number, at: row.node, to: change(row.standing)) }
             }
             try edit.finish()

@@ -14,7 +14,7 @@ final class BucketHeads: HeadStore {
     private let gate: BucketGate
     private let unsent = Mutex<Set<HeadKey>>([])
     /// One upload at a time, so that an older head cannot overtake a newer one.
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     init(_ index: any HeadStore, in folder: String, client: S3Client, gate: BucketGate) {
         saved = SavedHeads(index, in: folder)
@@ -47,8 +47,8 @@ final class BucketHeads: HeadStore {
     }
 
     func upload() async throws {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         while let key = unsent.withLock({ $0.popFirst() }) {
             do {
                 try await gate.using(toWrite: true) { store in

@@ -22,7 +22,7 @@ final class Reloader: Sendable {
     private let node: Node
     private let file: String?
     private let state: Mutex<State>
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     private let startedWithNice: Int
 
     /// Commands such as `quloud join` change their files, or they hold the configuration for everything else.
@@ -41,8 +41,8 @@ final class Reloader: Sendable {
 
     /// - Throws: what is wrong with the new configuration; the node goes on with the old one then.
     func reload() async throws -> ReloadReport {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         try refuseEmptyFile()
         let new = try await DataDirectory.files.run(load)
         try await check(new)

@@ -6,7 +6,7 @@ package struct EventLogs: Sendable {
     package let rules: LogRules
     let appender: LogAppender
     /// Lets one at a time send.
-    let sender = ByteGate(capacity: 1)
+    let sender = AsyncLock()
 
     package init(_ spool: any LogSpool, _ rules: LogRules, time: any TimeSource) {
         self.spool = spool

@@ -75,8 +75,8 @@ package struct LogService: Sendable {
         let logs = try requiredLogs()
         if names == nil, try await !LogKeeper(context, logs.spool, logs.rules).isDue() { return nil }
         let keeper = LogKeeper(await context.forNewWork().makingDoWithStores(), logs.spool, logs.rules)
-        try await logs.sender.enter(1)
-        defer { logs.sender.leave(1) }
+        try await logs.sender.lock()
+        defer { logs.sender.unlock() }
         // Beside a backup, however long that takes.
         let batches = try await owner.changingHistory(in: keeper.context, observer) {
             try await keeper.run(only: names)

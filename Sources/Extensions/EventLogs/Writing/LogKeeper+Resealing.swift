@@ -17,9 +17,7 @@ extension LogKeeper {
             }
         }
         var result = ResealResult()
-        for start in stride(from: 0, to: old.count, by: Self.stepMax) {
-            result.chunks += try await move(Array(old[start...].prefix(Self.stepMax)))
-        }
+        for page in old.pages(of: Self.stepMax) { result.chunks += try await move(page) }
         result.missing = old.count - result.chunks
         return result
     }

@@ -40,7 +40,7 @@ package struct JobExtension: NodeExtension {
     private final class State: Sendable {
         let worker = Mutex<Worker?>(nil)
         /// Changes of workers and policies read what they change.
-        let turn = ByteGate(capacity: 1)
+        let turn = AsyncLock()
     }
 
     package static let component = ComponentName.jobs
@@ -146,8 +146,8 @@ package struct JobExtension: NodeExtension {
     {
         let (turn, owner) = (try node.extensions.required(Self.self).state.turn, try node.owner())
         try owner.requireRight()
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         return try await work(owner, WorkerBook(owner.context))
     }
 

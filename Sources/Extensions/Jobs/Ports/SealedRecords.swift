@@ -9,7 +9,7 @@ final class SealedRecords<Record: WireValue>: Sendable {
     private let store: any DeedStore
     private let note: @Sendable (Note) -> Void
     private let known = Mutex<[Bytes32: Record]?>(nil)
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     init(_ keys: NodeKeys, over store: any DeedStore, note: @escaping @Sendable (Note) -> Void) {
         (self.keys, self.store, self.note) = (keys, store, note)
@@ -20,8 +20,8 @@ final class SealedRecords<Record: WireValue>: Sendable {
     /// Keeps what `decide` returns, or removes it for nil. Durable on return, and one change after the other.
     @discardableResult
     func change(_ decide: ([Bytes32: Record]) throws -> [Bytes32: Record?]) async throws -> [Bytes32: Record] {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         var records = if let records = known.withLock({ $0 }) { records } else { try await read() }
         defer { known.withLock { $0 = records } }
         for (name, record) in try decide(records) {

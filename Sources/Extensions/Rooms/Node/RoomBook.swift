@@ -13,7 +13,7 @@ package struct RoomBook: Sendable {
     }
 
     fileprivate final class Slot: Sendable {
-        let turn = ByteGate(capacity: 1)
+        let turn = AsyncLock()
         let state = Mutex<RoomState?>(nil)
     }
 
@@ -67,7 +67,7 @@ package struct RoomBook: Sendable {
             rooms[log] = slot
             return slot
         }
-        return try await slot.turn.inTurn {
+        return try await slot.turn.withLock {
             var state = slot.state.withLock { $0 } ?? RoomState()
             if state.known == nil { try await store.each(in: log) { try state.apply($0) } }
             slot.state.withLock { $0 = state }

@@ -13,10 +13,10 @@ package struct Participant: Sendable {
         let connections = Connections()
         let challenges = Sessions<PINHost.Session>()
         let queries = Sessions<Evaluator.Query>()
-        let profiles = ByteGate(capacity: 1)
-        let keys = ByteGate(capacity: 1)
-        let tables = ByteGate(capacity: 1)
-        let creations = ByteGate(capacity: 1)
+        let profiles = AsyncLock()
+        let keys = AsyncLock()
+        let tables = AsyncLock()
+        let creations = AsyncLock()
 
         package init() {}
     }
@@ -86,8 +86,10 @@ package struct Participant: Sendable {
         return try await withThrowingTaskGroup(of: (node: NodeID, result: Result<Value, RoomError>).self) { group in
             for node in nodes {
                 group.addTask {
+                    try await gate.enter(1)
+                    defer { gate.leave(1) }
                     do {
-                        return (node, .success(try await gate.inTurn { try await work(node) }))
+                        return (node, .success(try await work(node)))
                     } catch let error as RoomError {
                         return (node, .failure(error))
                     }
@@ -109,13 +111,5 @@ package struct Participant: Sendable {
             warn("log \(log) is only on this machine for now: \(Failure(explaining: error).message)")
             return false
         }
-    }
-}
-
-extension ByteGate {
-    func inTurn<Value>(_ work: () async throws -> Value) async throws -> Value {
-        try await enter(1)
-        defer { leave(1) }
-        return try await work()
     }
 }

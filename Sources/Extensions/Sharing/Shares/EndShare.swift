@@ -13,9 +13,7 @@ package struct EndShare: Sendable {
     package func run(_ share: ShareRecord) async throws -> Releases {
         // The start leads to all others, so it goes last.
         let chunks = try await own(share).subtracting([share.start.id]).sorted() + [share.start.id]
-        for start in stride(from: 0, to: chunks.count, by: Self.batch) {
-            try await context.catalog.letGo(Array(chunks[start..<min(start + Self.batch, chunks.count)]))
-        }
+        for page in chunks.pages(of: Self.batch) { try await context.catalog.letGo(page) }
         return try await ReleaseChunks(context).run()
     }
 

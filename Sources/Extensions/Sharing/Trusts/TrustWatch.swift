@@ -14,12 +14,12 @@ final class TrustWatch: Sendable {
         var save: @Sendable ([String: TrusteeConfirmation]) -> Void = { _ in }
     }
     private let state = Mutex(State())
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     /// One round after the other.
     func taking<Value>(_ work: () async throws -> Value) async throws -> Value {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         return try await work()
     }
 

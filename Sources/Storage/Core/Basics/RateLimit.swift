@@ -11,7 +11,7 @@ package final class RateLimit: Sendable {
     private let time: any TimeSource
     package let rate: @Sendable () -> Double?
     private let debt = Mutex(Debt())
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     /// A new rate applies to those who wait within this time.
     private static let longestSleep: Duration = .seconds(1)
@@ -25,8 +25,8 @@ package final class RateLimit: Sendable {
     /// Returns when `bytes` may go. If it is cancelled, they do not count.
     package func pass(_ bytes: Int) async throws {
         guard rate() != nil else { return }
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         while let wait = add(0) { try await time.sleep(for: min(wait, Self.longestSleep)) }
         charge(bytes)
     }

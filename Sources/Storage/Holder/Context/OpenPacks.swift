@@ -15,7 +15,7 @@ final class OpenPacks: Sendable {
 
         let id: PackID
         /// Held from the making of a table to its commit, so that the last table is the complete one.
-        let turn = ByteGate(capacity: 1)
+        let turn = AsyncLock()
         fileprivate let state = Mutex(State())
 
         fileprivate init(_ id: PackID) { self.id = id }

@@ -13,7 +13,7 @@ package actor PackWriter {
     private var targets: [Target] = []
     /// Where each member's next blob goes; nil stands for blobs that get a pack of their own.
     private var current: [NodeID?: Target] = [:]
-    private let choosing = ByteGate(capacity: 1)
+    private let choosing = AsyncLock()
 
     init(_ context: HolderContext) { self.context = context }
 
@@ -67,8 +67,8 @@ package actor PackWriter {
 
     private func commit(_ holdings: [Holding], to target: Target) async throws {
         let pack = target.pack
-        try await pack.turn.enter(1)
-        defer { pack.turn.leave(1) }
+        try await pack.turn.lock()
+        defer { pack.turn.unlock() }
         let keys = Set(holdings.map(\.key))
         let earlier = try await context.index.holdings(in: [pack.id]).filter { !keys.contains($0.key) }
         let table = try PackTable(earlier + holdings).sealed(for: pack.id, by: context.keys)
@@ -91,8 +91,8 @@ package actor PackWriter {
     }
 
     private func reserve(_ size: Int, for member: NodeID?) async throws(BlobStoreError) -> (Target, Int64) {
-        do { try await choosing.enter(1) } catch { throw BlobStoreError(.failed, "cannot store blobs: cancelled") }
-        defer { choosing.leave(1) }
+        do { try await choosing.lock() } catch { throw BlobStoreError(.failed, "cannot store blobs: cancelled") }
+        defer { choosing.unlock() }
         while true {
             if let target = current[member],
                 let offset = target.pack.reserve(blob: size, most: context.settings.packBlobs)

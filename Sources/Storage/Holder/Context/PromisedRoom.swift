@@ -6,7 +6,7 @@ import Synchronization
 final class PromisedRoom: Sendable {
     private let promised = Mutex<[NodeID: Int64]>([:])
     /// Held while a batch is decided on.
-    let turn = ByteGate(capacity: 1)
+    let turn = AsyncLock()
 
     var bytes: [NodeID: Int64] { promised.withLock { $0 } }
 

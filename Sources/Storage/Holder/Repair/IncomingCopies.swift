@@ -11,7 +11,7 @@ package final class IncomingCopies: Sendable {
 
     private let parts = Mutex<[Part]>([])
     /// Held from the check of a quota until the copy is in the index.
-    let turn = ByteGate(capacity: 1)
+    let turn = AsyncLock()
     private static let (countMax, perSenderMax) = (32, 8)
 
     package init() {}

@@ -97,8 +97,8 @@ package struct RepairDesk: Sendable {
         guard sealed.count == permit.size, SealedChunk.id(of: sealed) == permit.chunk else {
             throw RepairRefusal.beyondRights
         }
-        try await incoming.turn.enter(1)
-        defer { incoming.turn.leave(1) }
+        try await incoming.turn.lock()
+        defer { incoming.turn.unlock() }
         let key = context.keys.holdingKey(chunk: permit.chunk, ownershipKey: request.ownershipKey)
         let state = try await context.changes.changing([key]) {
             try await keep(sealed, request, as: key, head: permitted)

@@ -9,7 +9,7 @@ package actor RevokedTokens {
     }
 
     private let records: RepairRecords
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     private var cached: [Entry]?
 
     private static let name = "revoked"
@@ -24,8 +24,8 @@ package actor RevokedTokens {
     }
 
     package func add(_ token: RepairToken, from sender: NodeID, now: Timestamp) async throws {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         guard try await !contains(token.id) else { return }
         let kept = try await entries().filter { now.since($0.expires) < Self.margin }
         guard kept.count < Self.countMax, kept.count(where: { $0.sender == sender }) < Self.perSenderMax else {

@@ -99,8 +99,8 @@ package struct AcceptChunks: Sendable {
     private func choose(
         _ candidates: [Candidate], at address: TicketAddress, into batch: inout Batch
     ) async throws -> [Candidate] {
-        try await room.turn.enter(1)
-        defer { room.turn.leave(1) }
+        try await room.turn.lock()
+        defer { room.turn.unlock() }
         let holdings = try await context.index.holdings(of: candidates.map(\.request.chunk))
         // The promises first: what becomes a holding in between is counted twice rather than not at all.
         let promised = room.bytes
@@ -262,8 +262,7 @@ package struct AcceptChunks: Sendable {
         var unsent: Set<String> = []
         for (postbox, own) in Dictionary(grouping: receipts, by: \.postbox) {
             do {
-                for start in stride(from: 0, to: own.count, by: ReceiptEnvelope.receiptsMax) {
-                    let some = own[start...].prefix(ReceiptEnvelope.receiptsMax).map(\.receipt)
+                for some in own.map(\.receipt).pages(of: ReceiptEnvelope.receiptsMax) {
                     let sealed = try ReceiptEnvelope.seal(some, to: postbox.mailbox)
                     try await grace.limit { await send(sealed, to: postbox) }.get()
                 }

@@ -10,7 +10,7 @@ final class ChunkOffers: Sendable {
     struct Offer {
         let sealed: [UInt8]
         /// One upload to the relay at a time.
-        let relaying = ByteGate(capacity: 1)
+        let relaying = AsyncLock()
         var isOnRelay = false
         /// The relay may have it, although that was never confirmed.
         var wasRelayed = false

@@ -72,8 +72,8 @@ extension LinkedOwnerFabric {
 
     private func putOnRelay(_ place: Place) async throws(FabricError) {
         guard let turn = offers[place]?.relaying else { return }
-        do { try await turn.enter(1) } catch { throw FabricError(.failed, "cancelled") }
-        defer { turn.leave(1) }
+        do { try await turn.lock() } catch { throw FabricError(.failed, "cancelled") }
+        defer { turn.unlock() }
         guard let offer = offers[place], !offer.isOnRelay else { return }
         do {
             try await pass(offer.sealed.count, in: place.mailbox, except: links.settings.relayLimits()?.up)

@@ -7,7 +7,7 @@ package actor ClusterService {
     /// Changes when the servers must.
     package nonisolated let generation: Latest<Bytes32>
     /// Held while an operator's change is made and confirmed.
-    package nonisolated let turn = ByteGate(capacity: 1)
+    package nonisolated let turn = AsyncLock()
     package nonisolated let time: any TimeSource
     private let hub: HubService
     private let keys: FabricKeys

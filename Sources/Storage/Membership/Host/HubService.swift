@@ -29,8 +29,8 @@ package actor HubService {
     package nonisolated let retire: @Sendable (RetiredNode) async throws -> Void
     private let grant: @Sendable (Int64, Member) async throws -> Void
     private let record: @Sendable (MemberList) async -> Void
-    private let recording = ByteGate(capacity: 1)
-    private let admitting = ByteGate(capacity: 1)
+    private let recording = AsyncLock()
+    private let admitting = AsyncLock()
     /// Guests that have used up their invitations, and may still be waiting for an answer.
     private var lingerers = 0
     /// What another machine tells members, that was brought back from the same words and runs a broker, too.
@@ -257,8 +257,8 @@ package actor HubService {
 
     /// Returns once the custody log knows the members as they are now, and holders know of removals if any is online.
     package func recordMembers() async {
-        guard (try? await recording.enter(1)) != nil else { return }
-        defer { recording.leave(1) }
+        guard (try? await recording.lock()) != nil else { return }
+        defer { recording.unlock() }
         await record(book.list)
     }
 
@@ -367,8 +367,8 @@ package actor HubService {
 
     /// One call at a time, each with the newest state, so that no earlier change overtakes a later one.
     private func tellBroker() async throws {
-        try await admitting.enter(1)
-        defer { admitting.leave(1) }
+        try await admitting.lock()
+        defer { admitting.unlock() }
         try await admit(
             book.list.members, lingerers > 0 || !book.invitations.isEmpty || book.list.isGathering(at: time.now))
     }

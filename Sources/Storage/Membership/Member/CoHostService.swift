@@ -20,8 +20,8 @@ package actor CoHostService {
     private var served: (credentials: String?, members: [Member])?
     /// Set with each new plan, which the broker host issues whenever it starts or changes the roster.
     private let plans = Latest("")
-    private let offering = ByteGate(capacity: 1)
-    private let serving = ByteGate(capacity: 1)
+    private let offering = AsyncLock()
+    private let serving = AsyncLock()
     private let hasOffered = Promise<Void>()
     /// The broker host has removed this member.
     private var isRefused = false
@@ -69,8 +69,8 @@ package actor CoHostService {
     }
 
     func offer(host: String?, port: UInt16, routePort: UInt16) async throws {
-        try await offering.enter(1)
-        defer { offering.leave(1) }
+        try await offering.lock()
+        defer { offering.unlock() }
         var new = try record ?? OfferRecord(fabricKey: context.state.roster.read()?.fabricKey.hex ?? "")
         (new.host, new.isFixed, new.port, new.routePort) = (host ?? "", host != nil, port, routePort)
         version = try await machine.version()
@@ -92,8 +92,8 @@ package actor CoHostService {
     }
 
     func withdraw() async throws {
-        try await offering.enter(1)
-        defer { offering.leave(1) }
+        try await offering.lock()
+        defer { offering.unlock() }
         guard record != nil else {
             throw Failure(.notFound, "this node has not offered to be a co-host", hint: "see `quloud hub status`")
         }
@@ -104,8 +104,8 @@ package actor CoHostService {
     }
 
     private func repeatOffer() async {
-        guard (try? await offering.enter(1)) != nil else { return }
-        defer { offering.leave(1) }
+        guard (try? await offering.lock()) != nil else { return }
+        defer { offering.unlock() }
         guard let record else { return }
         do {
             if version == nil { version = try await machine.version() }
@@ -194,8 +194,8 @@ package actor CoHostService {
     }
 
     private func serve() async {
-        guard (try? await serving.enter(1)) != nil else { return }
-        defer { serving.leave(1) }
+        guard (try? await serving.lock()) != nil else { return }
+        defer { serving.unlock() }
         do {
             // A start cannot be cancelled halfway.
             let hasStarted = try await Task { try await follow(isRefused ? nil : record) }.value

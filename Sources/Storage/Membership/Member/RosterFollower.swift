@@ -7,7 +7,7 @@ package struct RosterFollower: Sendable {
     private let host: any HostConnection
     private let context: MembershipContext
     /// Held while the roster is replaced, which the schedule and a command may want to do at once.
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     private var file: StateFile<KnownRoster> { context.state.roster }
     private var time: any TimeSource { context.time }
@@ -95,8 +95,8 @@ package struct RosterFollower: Sendable {
     }
 
     private func keep(_ told: [UInt8]) async throws {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         guard let known = try file.read(), told != known.bytes else { return }
         let new = KnownRoster(told, of: known.fabricKey)
         guard let roster = new.roster, roster.number >= known.roster?.number ?? 0 else { return }

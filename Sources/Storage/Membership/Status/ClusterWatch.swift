@@ -15,7 +15,7 @@ actor ClusterWatch {
     private let ownPlan: @Sendable () async -> ClusterPlan?
     /// The name of the cluster that the node's roles are connected to.
     private let connectedTo: @Sendable () -> String?
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     private var fetched: ClusterPlan?
     private(set) var last: Sample?
 
@@ -54,8 +54,8 @@ actor ClusterWatch {
     }
 
     func look() async {
-        guard (try? await turn.enter(1)) != nil else { return }
-        defer { turn.leave(1) }
+        guard (try? await turn.lock()) != nil else { return }
+        defer { turn.unlock() }
         let isHost = await ownPlan() != nil
         if !isHost, let name = connectedTo(), name != fetched?.name {
             // Tried again at the next look: the broker host may be off.

@@ -86,9 +86,7 @@ package actor Audit {
                 try await audit(try await context.catalog.replicas(at: positions), for: .sample)
             }
         case .stored(let replicas):
-            for start in stride(from: 0, to: replicas.count, by: Self.pageSize) {
-                try await audit(Array(replicas[start...].prefix(Self.pageSize)))
-            }
+            for page in replicas.pages(of: Self.pageSize) { try await audit(page) }
         }
         try await askAgain()
         if context.settings.grace <= Self.shortGrace { try await waitOutGrace() }

@@ -57,11 +57,7 @@ extension Audit {
         for holder in large where earlier[holder] == nil {
             try await context.keep(FullAudit(began: context.time.now), of: holder.description)
         }
-        var position: (chunk: ChunkID, node: NodeID)?
-        while true {
-            let page = try await context.catalog.replicas(after: position, on: node, limit: Self.pageSize)
-            guard let last = page.last else { break }
-            position = (last.chunk, last.node)
+        for try await page in context.catalog.replicaPages(on: node, of: Self.pageSize) {
             let open = page.filter { replica in
                 replica.state != .valid || earlier[replica.node].map { replica.provenAt <= $0.began } ?? true
             }

@@ -60,15 +60,13 @@ struct BackupProtection: Sendable {
     /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
     private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Int {
         guard !context.settings.isAlone else { return 0 }
-        var page = try await context.catalog.chunksBelowQuorum(after: nil, limit: 256)
-        guard !page.isEmpty else { return 0 }
+        guard try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty else { return 0 }
         var wanted = WantedChunks(context)
         try await wanted.add(snapshot)
         try await wanted.add(head)
         var count = 0
-        while let last = page.last {
+        for try await page in context.catalog.pagesBelowQuorum(of: 256) {
             count += try await context.catalog.numbers(of: page.map(\.id)).values.count { wanted.contains($0) }
-            page = try await context.catalog.chunksBelowQuorum(after: last.id, limit: 256)
         }
         return count
     }

@@ -17,7 +17,7 @@ package actor Vaults {
     /// Of chunks that others own.
     private var given: [ChunkID: ReadKey] = [:]
     /// One change after the other.
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     init(_ owner: OwnerKeys, catalog: any SnapshotCatalog, time: any TimeSource, entropy: any Entropy) {
         self.owner = owner
@@ -148,8 +148,8 @@ package actor Vaults {
     }
 
     private func changing<Value>(_ change: (inout KeyRing) -> Value) async throws -> Value {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         var changed = try await all()
         let before = changed.encoded
         let value = change(&changed)

@@ -69,8 +69,7 @@ actor ChunkLearner {
         try await learn(root.chunks, purpose: .metadata)
         try await keep(root.nodes)
         // Several at a time: each costs a round trip, and so does the search for its chunks.
-        for start in stride(from: 0, to: root.parts.count, by: 8) {
-            let parts = Array(root.parts[start...].prefix(8))
+        for parts in root.parts.pages(of: 8) {
             // One that is lost must not hide those before it.
             try? await keep(Array(parts.joined()))
             var (refs, pieces) = ([ChunkRef](), [PieceList]())
@@ -92,8 +91,8 @@ actor ChunkLearner {
     /// Status reads manifests without the network, so the catalog keeps them, as it does after a backup.
     private nonisolated func keep(_ manifest: [ChunkRef]) async throws {
         guard !context.isReader else { return }
-        for start in stride(from: 0, to: manifest.count, by: 8) {
-            _ = try await Array(manifest[start...].prefix(8)).concurrently { [context] ref in
+        for page in manifest.pages(of: 8) {
+            _ = try await page.concurrently { [context] ref in
                 guard try await context.catalog.sealed(ref.id) == nil else { return }
                 try await context.catalog.keepSealed(
                     try await ChunkFetcher(context).sealed(ref.handle).bytes, of: ref.id)

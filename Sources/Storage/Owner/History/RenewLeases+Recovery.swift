@@ -5,14 +5,11 @@ extension RenewLeases {
     /// moves the usage of a lost machine to its successor. False when the holder does not answer.
     package func renewAll(at node: NodeID, in catalog: any OwnerCatalog) async throws -> Bool {
         var holder = try await HolderRenewal(context, at: node)
-        var position: (chunk: ChunkID, node: NodeID)?
-        while true {
+        for try await page in catalog.replicaPages(on: node, of: Neighbours.chunksMax) {
             try Task.checkCancellation()
-            let page = try await catalog.replicas(after: position, on: node, limit: Neighbours.chunksMax)
-            guard let last = page.last else { return true }
             guard try await holder.renew(page) else { return false }
-            position = (last.chunk, last.node)
         }
+        return true
     }
 }
 

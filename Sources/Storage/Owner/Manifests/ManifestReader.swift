@@ -21,8 +21,8 @@ package struct ManifestReader: Sendable {
 
     private func children(of nodes: [ChunkRef]) async throws -> [[ChunkRef]] {
         var children: [[ChunkRef]] = []
-        for start in stride(from: 0, to: nodes.count, by: 8) {
-            let some = try await Array(nodes[start...].prefix(8)).concurrently { [fetcher] in
+        for page in nodes.pages(of: 8) {
+            let some = try await page.concurrently { [fetcher] in
                 try ManifestNode(encoded: Array(try await fetcher.open($0).bytes))
             }
             children += some.flatMap(\.children)

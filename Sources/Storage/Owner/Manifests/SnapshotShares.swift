@@ -45,8 +45,8 @@ package struct SnapshotShares: Sendable {
 
     private func weigh(_ new: inout [ChunkID], into share: inout SnapshotShare) async throws {
         share.chunks += new.count
-        for start in stride(from: 0, to: new.count, by: 1000) {
-            let known = try await context.catalog.chunks(Array(new[start..<min(start + 1000, new.count)]))
+        for page in new.pages(of: 1000) {
+            let known = try await context.catalog.chunks(page)
             share.sealedBytes += known.values.reduce(0) { $0 + Int64($1.sealedSize) }
         }
         new = []

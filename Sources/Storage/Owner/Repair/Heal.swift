@@ -65,12 +65,10 @@ package struct Heal: Sendable {
 
     private func chunksWithoutCopy() async throws -> [ChunkID] {
         let count = try await context.catalog.summary().chunksWithoutReplica
-        var (lost, position) = ([ChunkID](), ChunkID?.none)
-        while lost.count < count {
-            let page = try await context.catalog.chunksBelowQuorum(after: position, limit: 1024)
-            guard let last = page.last else { break }
+        var lost: [ChunkID] = []
+        var pages = context.catalog.pagesBelowQuorum(of: 1024)
+        while lost.count < count, let page = try await pages.next() {
             lost += page.filter { !$0.isThere }.map(\.id)
-            position = last.id
         }
         return lost
     }

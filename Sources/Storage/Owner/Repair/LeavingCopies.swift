@@ -24,14 +24,10 @@ struct LeavingCopies: Sendable {
         let silent = Set(try await context.catalog.silences().keys)
         for (node, notice) in notices.sorted(by: { $0.key < $1.key }) {
             let before = left
-            var position: ChunkID?
+            var pages = context.catalog.replicaPages(on: node, of: Self.pageSize)
             var wanted = notice.bytes
-            while wanted > 0 {
+            while wanted > 0, let page = try await pages.next() {
                 try Task.checkCancellation()
-                let page = try await context.catalog.replicas(
-                    after: position.map { ($0, node) }, on: node, limit: Self.pageSize)
-                guard let last = page.last else { break }
-                position = last.chunk
                 let chunks = try await context.catalog.chunks(page.map(\.chunk))
                 let copies = page.prefix { copy in
                     defer { wanted -= Int64(chunks[copy.chunk]?.sealedSize ?? 0) }

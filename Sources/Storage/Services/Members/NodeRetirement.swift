@@ -10,7 +10,7 @@ package struct NodeRetirement: Sendable {
     private let absences: Absences?
     /// The retired nodes that the owner has yet to hear of, each with its name.
     private let pending: StateFile<[NodeID: String]>?
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
 
     /// - Parameters:
     ///   - owner: nil while the owner role does not run.
@@ -34,8 +34,8 @@ package struct NodeRetirement: Sendable {
 
     /// The replicas on it stop counting, it is no longer missed, and its successor inherits its quota. Idempotent.
     package func retire(_ retired: RetiredNode) async throws {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         if let owner = owner() {
             _ = try await owner.giveUp([retired.node])
         } else if let pending {
@@ -61,8 +61,8 @@ package struct NodeRetirement: Sendable {
 
     /// Tells an owner that has just started of the nodes that left meanwhile, and have not joined again.
     package func catchUp() async throws {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         guard let owner = owner(), let nodes = pending?.readOrDiscard() else { return }
         _ = try await owner.giveUp(Set(nodes.keys.filter { owner.friends.name(of: $0) == nil }))
         try pending?.write(nil)

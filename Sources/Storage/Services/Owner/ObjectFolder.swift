@@ -30,8 +30,8 @@ struct ObjectFolder {
         let name = PathText.text(SystemPath().appending(path))
         var facts = RecoverabilityFacts(.folders, name, survey.facts(content: [:]), settings)
         facts.wholeAt = newest.map(\.createdAt).max()
-        for start in stride(from: 0, to: newest.count, by: Self.groupSize) {
-            let census = try await survey.census(of: Array(newest[start...].prefix(Self.groupSize)))
+        for group in newest.pages(of: Self.groupSize) {
+            let census = try await survey.census(of: group)
             facts.copies.content.add(census.content)
             facts.copies.index.add(census.manifest)
             facts.isExact = facts.isExact && census.isExact

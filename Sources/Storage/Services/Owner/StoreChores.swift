@@ -21,7 +21,7 @@ actor StoreChores {
 
     private var retries: [Key: Retry] = [:]
     /// Two trials at once would delete each other's test object.
-    private let trial = ByteGate(capacity: 1)
+    private let trial = AsyncLock()
     private static let day: Duration = .seconds(86_400)
 
     func runDaily(for owner: OwnerService, observer: @escaping Observer) async throws {
@@ -108,8 +108,8 @@ actor StoreChores {
         async throws -> BucketTraits
     {
         guard let bucket = holder.medium as? any BucketMedium else { return BucketTraits() }
-        try await trial.enter(1)
-        defer { trial.leave(1) }
+        try await trial.lock()
+        defer { trial.unlock() }
         let traits = try await bucket.traits()
         let now = context.time.now
         try await context.note(about: store.id) { ($0.traits, $0.triedAt) = (traits, now) }

@@ -35,11 +35,9 @@ package struct ExportDisk: Sendable {
 
     /// Counts the chunks that lack replicas and have neither a copy nor a piece on this disk.
     package func missing(from catalog: any OwnerCatalog) async throws(CatalogError) -> Int {
-        var (count, position) = (0, ChunkID?.none)
-        while true {
-            let page = try await catalog.chunksBelowQuorum(after: position, limit: Self.pageSize).map(\.id)
-            guard let last = page.last else { return count }
-            position = last
+        var count = 0
+        for try await chunks in catalog.pagesBelowQuorum(of: Self.pageSize) {
+            let page = chunks.map(\.id)
             let pieces = try await catalog.pieces(of: page).mapValues { $0.map(\.id) }
             let replicas = try await catalog.replicas(of: page + pieces.values.joined())
             count += page.count { chunk in
@@ -47,5 +45,6 @@ package struct ExportDisk: Sendable {
                 return !known.contains { $0.node == holder.keys.id && $0.state.counts }
             }
         }
+        return count
     }
 }

@@ -39,13 +39,10 @@ struct StoreComparison: Sendable {
         guard let counted = summary?.holder.replicas.counting else { return }
         let indexed = try await index.usage().chunks
         guard always || indexed < counted else { return }
-        var (count, position) = (0, (chunk: ChunkID, node: NodeID)?.none)
-        while case let page = try await context.catalog.replicas(after: position, on: store.id, limit: 1024),
-            let last = page.last
-        {
+        var count = 0
+        for try await page in context.catalog.replicaPages(on: store.id, of: 1024) {
             let held = try await listing.held(among: page.map(\.chunk))
             count += try await lose(page.filter { !held.contains($0.chunk) })
-            position = (last.chunk, last.node)
         }
         tell(lost: count)
     }

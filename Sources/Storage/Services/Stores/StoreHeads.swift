@@ -17,7 +17,7 @@ package final class StoreHeads: HeadStore {
     private let newest = Mutex<(name: String, record: [UInt8])?>(nil)
     private let written = Mutex<Set<String>>([])
     private let damaged = Mutex<UInt64>(0)
-    private let turn = ByteGate(capacity: 1)
+    private let turn = AsyncLock()
     /// Called for a head that another machine has written since this one last looked.
     let onNews = Latest<@Sendable () async -> Void>({})
     private static let folder = "heads"
@@ -52,8 +52,8 @@ package final class StoreHeads: HeadStore {
         _ record: [UInt8], for key: HeadKey, vouchedBy holdings: [Voucher], replacing old: [UInt8]?,
         at moment: Timestamp
     ) async throws(ChunkIndexError) -> Bool {
-        guard let head = try? CatalogHead.verified(record), (try? await turn.enter(1)) != nil else { return false }
-        defer { turn.leave(1) }
+        guard let head = try? CatalogHead.verified(record), (try? await turn.lock()) != nil else { return false }
+        defer { turn.unlock() }
         guard try await self.head(for: key) == old else { return false }
         if old == record { return true }
         let name = "\(key).\(head.sequence).\(moment.seconds / 86_400)"
@@ -74,8 +74,8 @@ package final class StoreHeads: HeadStore {
 
     /// The sequence number of the newest head that can be read now, whatever was read or written before.
     func readAgain(_ key: HeadKey) async throws -> UInt64 {
-        try await turn.enter(1)
-        defer { turn.leave(1) }
+        try await turn.lock()
+        defer { turn.unlock() }
         for file in try await files(of: key) where try await record(in: file, of: key) != nil {
             newest.withLock { if $0?.name != file.name { $0 = nil } }
             return file.sequence

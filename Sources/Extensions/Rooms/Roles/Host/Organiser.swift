@@ -21,7 +21,7 @@ package struct Organiser: Sendable {
         let signed = Signed(proposal, by: me.keys)
         var records = [RoomRecord.proposal(signed)]
         if talliers.isEmpty { records.append(try Transcript(signed).entering(.enrolling, by: key)) }
-        try await me.memory.creations.inTurn {
+        try await me.memory.creations.withLock {
             try await requireSpace(for: plan.terms.name)
             try await me.book.change(proposal.digest) { _ in
                 [.plan(seed: seed.logged, criteria: criteria, questions: questions)] + records.map(RoomEntry.record)

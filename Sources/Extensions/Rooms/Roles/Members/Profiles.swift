@@ -33,7 +33,7 @@ package struct Profiles: Sendable {
             throw Failure(
                 .usage, "\(flaw.path.joined(separator: " ")) \(flaw.complaint)", hint: "write NAME=VALUE once for each")
         }
-        return try await me.memory.profiles.inTurn {
+        return try await me.memory.profiles.withLock {
             let last = try await versions().last { $0.name.folded == name.folded }
             var profile = last ?? Profile(name)
             if let unknown = unset.first(where: { (profile.attributes + profile.declared).values(of: $0) == nil }) {

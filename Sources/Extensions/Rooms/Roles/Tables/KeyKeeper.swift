@@ -14,7 +14,7 @@ package struct KeyKeeper: Sendable {
 
     /// Makes them on first use. Holders have them on return: what they encrypt must not outlive them.
     package func keys(_ parameters: BFVParameters) async throws -> BFVKeys {
-        try await me.memory.keys.inTurn {
+        try await me.memory.keys.withLock {
             // An earlier recovery phrase opens the keys that were made under it, so they encrypt nothing new.
             let root = KDF.derive(from: me.secret, purpose: "bfv-root").logged.digest
             let known = try await all().last { $0.parameters == parameters && $0.root == root }

@@ -33,7 +33,7 @@ package struct TableOwner: Sendable {
         let keys = try await KeyKeeper(me).keys(.table)
         let amounts = table.amountsByCategory
         let plan = SlotPlan(counts: amounts.map(\.count))
-        return try await me.memory.tables.inTurn {
+        return try await me.memory.tables.withLock {
             let parts = Mutex<[ByteRange]>([])
             let stored = try await me.files.store(name.folded) { [me] in
                 let (block, end) = parts.withLock { ($0.count - 1, $0.last.map { $0.offset + $0.count } ?? 0) }
@@ -60,7 +60,7 @@ package struct TableOwner: Sendable {
 
     /// The table, shared again if its share was ended by hand.
     func readable(_ name: String) async throws -> (name: String, record: TableRecord) {
-        try await me.memory.tables.inTurn {
+        try await me.memory.tables.withLock {
             let (name, record) = try await table(called: name)
             return (name, try await me.files.isShared(record.share) ? record : try await share(name, record))
         }
@@ -68,7 +68,7 @@ package struct TableOwner: Sendable {
 
     /// Also deletes what an interrupted `put` or `drop` has left.
     package func drop(_ name: String) async throws {
-        try await me.memory.tables.inTurn {
+        try await me.memory.tables.withLock {
             let isKnown = try await all().contains { $0.name.folded == name.folded }
             if isKnown { try await note(TableEntry(name, nil)) }
             guard try await me.files.remove(name.folded, keeping: nil) > 0 || isKnown else { throw Self.unknown(name) }

@@ -33,8 +33,7 @@ package enum ReadKeyList {
 
     /// Like records, each preceded by its length in four bytes.
     package static func write(_ keys: [ReadKey], to writer: inout WireWriter) {
-        for start in stride(from: 0, to: keys.count, by: countMax) {
-            let some = keys[start..<min(start + countMax, keys.count)]
+        for some in keys.pages(of: countMax) {
             var body = WireWriter(capacity: 1 + some.count * 64)
             body.put(kind)
             for key in some { key.write(to: &body) }

@@ -8,8 +8,8 @@ extension CustodyCatalog {
         let liveness = try await ReferenceLiveness(in: self, proposed: proposed)
         for log in try await subjects(of: .logBatch) {
             let batches = try await batches(of: log)
-            for start in stride(from: 0, to: batches.count, by: 1024) {
-                let references = batches[start...].prefix(1024).compactMap { CustodyFact.logBatch($0).reference }
+            for page in batches.pages(of: 1024) {
+                let references = page.compactMap { CustodyFact.logBatch($0).reference }
                 try await body(references.filter(liveness.counts))
             }
         }

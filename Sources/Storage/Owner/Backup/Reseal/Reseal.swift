@@ -127,11 +127,7 @@ package struct Reseal: Sendable {
 
     /// What is remembered of files leads to the new chunks, or the next backup would read all of them.
     private func mendCache(_ earlier: Set<EpochID>) async throws {
-        var position: SystemPath?
-        while true {
-            let directories = try await context.catalog.directories(after: position, limit: 256)
-            guard let last = directories.last else { return }
-            position = last
+        for try await directories in context.catalog.directoryPages(of: 256) {
             var changes: [CacheChange] = []
             for directory in directories {
                 let files = try await context.catalog.cached(in: directory)

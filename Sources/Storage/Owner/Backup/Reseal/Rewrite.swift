@@ -36,12 +36,8 @@ package actor Rewrite {
 
     /// Makes the next backup read again what lies in a shared chunk. It comes first: a backup must not bring such a chunk back.
     package func forgetCached() async throws {
-        var position: SystemPath?
-        while !survey.shared.isEmpty,
-            case let directories = try await context.catalog.directories(after: position, limit: 256),
-            let last = directories.last
-        {
-            position = last
+        guard !survey.shared.isEmpty else { return }
+        for try await directories in context.catalog.directoryPages(of: 256) {
             for directory in directories {
                 let stale = try await context.catalog.cached(in: directory).filter { file in
                     ((try? FileContent.decode(file.content)) ?? []).contains { survey.shared.contains($0.chunk.id) }

@@ -42,15 +42,12 @@ struct StoreCheck: Sendable {
     @discardableResult
     func suspect(_ node: NodeID, _ isMeant: (Replica) -> Bool) async throws(CatalogError) -> Int {
         let now = context.time.now
-        var (position, count) = (ChunkID?.none, 0)
-        while true {
-            let page = try await context.catalog.replicas(
-                after: position.map { ($0, node) }, on: node, limit: Self.page)
-            guard let last = page.last else { return count }
-            position = last.chunk
+        var count = 0
+        for try await page in context.catalog.replicaPages(on: node, of: Self.page) {
             let changes = page.filter(isMeant).map { ReplicaChange($0, .suspect(at: now, next: now)) }
             count += try await context.catalog.apply(changes).count
         }
+        return count
     }
 }
 

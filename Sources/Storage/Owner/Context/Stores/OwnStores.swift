@@ -91,7 +91,7 @@ package final class OwnStores: Sendable {
     package let known = Latest<[KnownStore]>([])
     /// Looks for stores that have come, and returns once those are open.
     package let lookAgain = Latest<@Sendable () async -> Void>({})
-    let saving = ByteGate(capacity: 1)
+    let saving = AsyncLock()
 
     package init() {}
 
@@ -118,8 +118,8 @@ extension OwnerContext {
     /// Changes the record of a store, and saves it.
     package func note(about store: NodeID, _ edit: @Sendable (inout StoreRecord) -> Void = { _ in }) async throws {
         stores.change(store) { edit(&$0.record) }
-        try await stores.saving.enter(1)
-        defer { stores.saving.leave(1) }
+        try await stores.saving.lock()
+        defer { stores.saving.unlock() }
         if let record = stores[store]?.record { try await keep(record, of: store.description) }
     }
 

@@ -24,7 +24,7 @@ package actor DelegatePass {
     private var holders: [NodeID: DelegateRule.Holder]
     /// The nodes that the liveness check asked; nil once this pass has asked all others.
     private var rolled: Set<NodeID>?
-    private let search = ByteGate(capacity: 1)
+    private let search = AsyncLock()
     package private(set) var totals = Totals()
 
     private static let (readBatch, copiesAtOnce) = (64, 4)
@@ -156,8 +156,8 @@ package actor DelegatePass {
 
     /// Once in a pass, because every holder in the network has to answer.
     private func findSpareHolders() async throws {
-        try await search.enter(1)
-        defer { search.leave(1) }
+        try await search.lock()
+        defer { search.unlock() }
         guard let asked = rolled else { return }
         let spare = try await DelegateRoll(over: line, besides: asked)
         rolled = nil

@@ -13,9 +13,8 @@ package struct CopyCounter: Sendable {
     package func counts(of ids: [ChunkID]) async throws -> [ChunkID: CopyCount] {
         let unique = Array(Set(ids))
         var counts: [ChunkID: CopyCount] = [:]
-        for start in stride(from: 0, to: unique.count, by: Self.page) {
+        for page in unique.pages(of: Self.page) {
             try Task.checkCancellation()
-            let page = Array(unique[start..<min(start + Self.page, unique.count)])
             let chunks = try await context.catalog.chunks(page)
             let coded = chunks.values.filter { $0.pieces != nil }.map(\.id)
             let pieces = coded.isEmpty ? [:] : try await context.catalog.pieces(of: coded)
@@ -49,15 +48,12 @@ package struct CopyCounter: Sendable {
 
     /// How many chunks with a copy on `node` could not be restored from the holders that are not offline.
     package func unrestorableChunks(on node: NodeID) async throws -> Int {
-        var (total, position) = (0, ChunkID?.none)
-        while true {
-            let page = try await context.catalog.replicas(
-                after: position.map { ($0, node) }, on: node, limit: Self.page)
-            guard let last = page.last else { return total }
-            position = last.chunk
+        var total = 0
+        for try await page in context.catalog.replicaPages(on: node, of: Self.page) {
             let whole = try await context.catalog.chunks(page.map(\.chunk)).values.map { $0.piece?.chunk ?? $0.id }
             total += try await counts(of: whole).values.count { !$0.isRestorable }
         }
+        return total
     }
 
     private func count(_ chunk: CatalogChunk?, pieces: [CatalogChunk], _ replicas: [ChunkID: [Replica]]) -> CopyCount {

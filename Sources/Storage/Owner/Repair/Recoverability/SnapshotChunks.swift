@@ -33,9 +33,7 @@ struct SnapshotChunks: Sendable {
         let reader = ManifestReader(context)
         let root = try await reader.root(of: snapshot)
         manifest = try await Found([snapshot.manifest] + root.chunks, in: context.catalog)
-        for start in stride(from: 0, to: root.parts.count, by: Self.partsAtOnce) {
-            try await add(Array(root.parts[start...].prefix(Self.partsAtOnce)), reader, context.catalog)
-        }
+        for parts in root.parts.pages(of: Self.partsAtOnce) { try await add(parts, reader, context.catalog) }
         guard !root.databases.isEmpty else { return }
         var (path, found) = (TreePath.base, [TreePath: Found]())
         for database in root.databases { found[database.path] = Found() }

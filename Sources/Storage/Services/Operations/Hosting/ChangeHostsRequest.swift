@@ -16,8 +16,8 @@ package struct ChangeHostsRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> HubStatus {
         let (hosting, cluster) = (try node.requiredHosting(), try node.requiredCluster())
         if !removes, try node.roles.strangerDesk() != nil { throw StrangersRequest.clusterConflict }
-        try await cluster.turn.enter(1)
-        defer { cluster.turn.leave(1) }
+        try await cluster.turn.lock()
+        defer { cluster.turn.unlock() }
         try await cluster.followMembers()
         let before = await cluster.list
         var coHosts = before.chosen

@@ -15,9 +15,7 @@ package struct RetrievalFaultsRequest: Operation {
     /// Empty if nothing went wrong.
     package static func requests(for met: RetrievalFaults) -> [RetrievalFaultsRequest] {
         let faults = met.all ?? []
-        let batches = stride(from: 0, to: faults.count, by: faultsMax).map {
-            Self(faults: Array(faults[$0...].prefix(faultsMax)), checksHolders: false)
-        }
+        let batches = faults.pages(of: faultsMax).map { Self(faults: $0, checksHolders: false) }
         return batches + (met.failures > 0 ? [Self(faults: [], checksHolders: true)] : [])
     }
 
