@@ -4,6 +4,7 @@ import Synchronization
 
 /// An own store below a prefix of a bucket.
 package final class S3Medium: BucketMedium {
+    package let delay = Latest<BlobStoreError?>(nil)
     private let client: S3Client
     private let asOf: Timestamp?
     private let credentials: @Sendable () async throws(BlobStoreError) -> S3Credentials
@@ -36,6 +37,8 @@ package final class S3Medium: BucketMedium {
     package func hasDeletedStore() async -> Bool? {
         (try? await client.versions(in: "format")).map { !$0.versions.isEmpty }
     }
+
+    package func fileSystemID() -> String? { nil }
 
     package func writeObstacle() -> String? { asOf == nil ? nil : "it is read as it was in the past" }
 

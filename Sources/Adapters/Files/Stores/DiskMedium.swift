@@ -17,6 +17,7 @@ package final class DiskMedium: StoreMedium {
         let mount: [UInt64]
     }
 
+    package let delay = Latest<BlobStoreError?>(nil)
     private let place: String
     private let pool = BlockingPool(label: "quloud.store", width: 2)
     private let layout = Mutex<Layout?>(nil)
@@ -46,6 +47,8 @@ package final class DiskMedium: StoreMedium {
             return found.node
         }
     }
+
+    package func fileSystemID() -> String? { nil }
 
     package func writeObstacle() async -> String? {
         await pool.run { [folder] in

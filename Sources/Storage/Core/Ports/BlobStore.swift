@@ -9,13 +9,30 @@ package struct BlobStoreError: Error, Sendable, Equatable, CustomStringConvertib
         case absent
         case failed
     }
+    /// Why a store cannot be used. The kind says what follows for its blobs; the cause, what state the store is in.
+    package enum Cause: Sendable, Equatable, CaseIterable {
+        /// It is slow to answer, or has asked for a pause. Calls are still waiting for it.
+        case busy
+        /// It was busy until its deadline.
+        case unresponsive
+        /// No connection can be made.
+        case unreachable
+        /// It does not accept the key, or this user.
+        case refused
+        case readOnly
+        /// It answered with an error, or with a damaged marker.
+        case unreadable
+    }
     package let kind: Kind
+    /// Nil if the kind says all.
+    package let cause: Cause?
     /// What was done to what, and why it failed; no secret.
     package let description: String
     /// The object is in a bucket's archive, and cannot be read until somebody has it restored.
     package let isArchived: Bool
-    package init(_ kind: Kind, _ description: String, isArchived: Bool = false) {
+    package init(_ kind: Kind, _ description: String, cause: Cause? = nil, isArchived: Bool = false) {
         self.kind = kind
+        self.cause = cause
         self.description = description
         self.isArchived = isArchived
     }

@@ -27,13 +27,25 @@ package struct BucketTraits: Codable, Sendable, Equatable {
     package init() {}
 }
 
+/// How long a medium may go without progress.
+package enum MediumDeadline {
+    package static let busy: Duration = .seconds(3)
+    /// A disk spins up within half of this.
+    package static let unresponsive: Duration = .seconds(60)
+}
+
 /// The disk or bucket of an own store: packs, and a few small files beside them. Calls throw `.absent` while it is not there.
+/// They wait while it is busy, and throw `.absent` with the cause `.unresponsive` at its deadline.
 package protocol StoreMedium: Sendable {
     /// It never appends, so a file that was confirmed is never written to again.
     var blobs: any BlobStore { get }
+    /// Why calls are waiting or were given up, with the cause `.busy` or `.unresponsive`; nil while it answers.
+    var delay: Latest<BlobStoreError?> { get }
 
     /// Which store is there now; nil for none, as in an empty mount point. It is cheap, and lets a disk sleep.
     func identity() async throws(BlobStoreError) -> NodeID?
+    /// Names the file system that is in the store's place now, and never another one; nil if nothing can tell it apart.
+    func fileSystemID() async throws(BlobStoreError) -> String?
     /// Why this process may not write there; nil if it may.
     func writeObstacle() async -> String?
     /// Throws unless a new store can be made there.

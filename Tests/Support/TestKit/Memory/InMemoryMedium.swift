@@ -54,6 +54,7 @@ package final class InMemoryStorePlace: Sendable {
 private class InMemoryMedium: StoreMedium, @unchecked Sendable {
     // SAFETY: immutable, and not final only for the sake of its one subclass.
     let place: InMemoryStorePlace
+    let delay = Latest<BlobStoreError?>(nil)
     private let mount: Int
 
     init(_ place: InMemoryStorePlace) { (self.place, mount) = (place, place.content.mount) }
@@ -64,6 +65,8 @@ private class InMemoryMedium: StoreMedium, @unchecked Sendable {
         if place.isBucket { return try present().id }
         return place.isPlugged && place.content.mount == mount ? place.content.id : nil
     }
+
+    func fileSystemID() -> String? { place.isPlugged && !place.isBucket ? "disk" : nil }
 
     func writeObstacle() -> String? { place.content.isReadOnly ? "it is mounted read-only" : nil }
 
