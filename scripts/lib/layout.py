@@ -84,8 +84,8 @@ IMPORTS = {
 FOLDERS = {
     "Sources/Storage/Core": {"Basics": None, "Formats": "Basics", "Ports": "Formats", "Membership": "Ports"},
     "Sources/Storage/Owner": {
-        "Context": None, "Transfer": "Context", "Manifests": "Transfer", "History": "Manifests", "Restore": "History",
-        "Audit": "History", "Repair": "Audit", "Backup": "Repair",
+        "Destinations": None, "Context": "Destinations", "Transfer": "Context", "Manifests": "Transfer",
+        "History": "Manifests", "Restore": "History", "Audit": "History", "Repair": "Audit", "Backup": "Repair",
     },
 }
 

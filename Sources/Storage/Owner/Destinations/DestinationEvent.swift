@@ -1,0 +1,83 @@
+import QuloudCore
+
+/// Something that was observed of one destination. Moments are uptimes.
+package enum DestinationEvent: Sendable {
+    // MARK: Requests
+
+    /// It gave a genuine answer of any kind.
+    case answered
+    /// A request failed. Errors of the broker, and of the request itself, blame nobody and change nothing.
+    /// `counts` says that it had its full deadline; a shorter timeout only makes it busy. Neither leads to a loss.
+    case unanswered(FabricError, counts: Bool)
+    /// It cannot do the work now, and may soon.
+    case busy(Failure?)
+    /// It has done the work that it was too busy for.
+    case recovered
+
+    // MARK: Downloads
+
+    /// It returned a chunk.
+    case delivered
+    /// It did not return a chunk within this time.
+    case downloadTimedOut(after: Duration)
+    /// It is asked for a chunk although it has been silent.
+    case downloadRetried
+
+    // MARK: Writes
+
+    case writeSucceeded
+    /// It refused a write for lack of space.
+    case full(Failure?)
+    case writeFailed(Failure)
+    case readOnly(Failure)
+
+    // MARK: Own stores
+
+    /// It is in the configuration. A role of nil means that it is only read.
+    case configured(DestinationKind, role: StoreRole?)
+    case opening
+    /// It is open. This ends every fault, since opening has checked them all.
+    case attached
+    case unplugged
+    case ejected
+    /// It hangs, or cannot be opened.
+    case unresponsive(Failure)
+    /// It rejects the key, or belongs to another owner.
+    case refused(Failure)
+    case emptied(Failure)
+    /// This process no longer looks at it.
+    case closed
+
+    // MARK: Peers
+
+    /// It described itself, in answer to a request that was sent at `askedAt`.
+    case announced(Announcement, as: DestinationKind, askedAt: Duration)
+    case greeted(version: String, isAnswered: Bool)
+    /// It may have been replaced by another version, so the next announcement calls for a greeting.
+    case greetingOutdated
+    /// It said whether its store works.
+    case reportedStore(isUsable: Bool)
+    /// It answered a liveness check or a challenge. Only `RollCall` applies this and `missedCheck`, and it tells the
+    /// catalog too.
+    case passedCheck(isChallenge: Bool)
+    /// It let a liveness check or a challenge go by while the broker worked. No other silence counts towards a loss.
+    case missedCheck
+    /// It was gone right after a challenge.
+    case vanished
+    /// Nothing came of asking it for the replicas that were declared lost, so it is left alone until then.
+    case excused(until: Duration)
+    /// It is leaving, and was searched for chunks that the catalog does not list.
+    case swept
+    /// It was removed from the network, or declared lost by the user.
+    case removed
+    /// A recovery begins to wait for it, gives it up, or has ended.
+    case recovery(RecoveryWait)
+}
+
+/// How a running recovery treats a holder.
+package enum RecoveryWait: Sendable {
+    case notAwaited
+    /// It was connected when the recovery began, and is asked again for as long as it stays connected.
+    case awaited
+    case givenUp
+}
