@@ -36,6 +36,8 @@ package final class OwnerContext: Sendable {
     package let seenLeases: SeenLeases
     /// Shared by all services of this process.
     package let attendance: Attendance
+    /// What this process knows about each destination.
+    package let destinations: SharedDestinationTable
     /// What requests are stamped with, and what is known of the clocks of others.
     package let clock: FabricClock
     /// `nil` where databases are taken like any other file.
@@ -77,6 +79,7 @@ package final class OwnerContext: Sendable {
         auditSecret = entropy.bytes32()
         broker = BrokerWatch()
         self.attendance = attendance
+        destinations = SharedDestinationTable(time)
         self.links = links
         bypass = links.map { BrokerBypass($0, settings) }
         network = fabric
@@ -116,6 +119,7 @@ package final class OwnerContext: Sendable {
         told = scratch == nil ? other.told : ToldPieces()
         seenLeases = scratch == nil ? other.seenLeases : SeenLeases()
         attendance = other.attendance
+        destinations = other.destinations
         databases = other.databases
         accounts = other.accounts
         clock = other.clock
