@@ -117,11 +117,11 @@ extension SystemTests {
         }
 
         /// It reads a tenth of what the first question asks for in the time that it has.
-        @Test func aSlowHolderProvesEverythingAndHoldsUpNobody() async throws {
+        /// Each seed draws other samples for per-chunk proofs.
+        @Test(arguments: UInt64(7)...10) func aSlowHolderProvesEverythingAndHoldsUpNobody(seed: UInt64) async throws {
             try await World.with(holders: 1) { world, holders in
                 let slow = try await world.join(2, edit: { $0.auditRate = 4000 })
-                // How many audits it takes depends on the samples that they draw.
-                let owner = try world.owner(entropy: SeededEntropy(seed: 7)) {
+                let owner = try world.owner(entropy: SeededEntropy(seed: seed)) {
                     $0.quorum = 2
                     $0.chunkSizes = ChunkSizes(least: 16_384, average: 32_768, most: 65_536, bundled: 1024)
                 }

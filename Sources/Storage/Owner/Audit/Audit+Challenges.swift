@@ -2,36 +2,10 @@ import QuloudCore
 
 /// Challenges by list.
 extension Audit {
-    /// As many chunks at one node as one request may name.
-    private struct Batch: Sendable {
-        let node: KnownNode
-        let chunks: [CatalogChunk]
-    }
-
-    /// Requests that are under way at the same time.
-    private struct Round: Sendable {
-        /// For aggregate proofs.
-        var bulk: [Batch] = []
-        /// Not prepared yet.
-        var perChunk: [Challenge] = []
-        /// Of aggregate proofs that failed, over chunks without a source.
-        var halves: [Challenge] = []
-
-        var isEmpty: Bool { bulk.isEmpty && perChunk.isEmpty && halves.isEmpty }
-    }
-
-    private struct Attempt: Sendable {
-        let challenge: Challenge
-        /// `nil` if the node is out of reach.
-        let answered: Challenge.Answered?
-        let took: Duration
-
-        var isUnanswered: Bool {
-            switch answered {
-            case nil, .silent: true
-            case .answers, .wrongSums: false
-            }
-        }
+    /// The replicas that are challenged together, and their chunks.
+    private struct Page: Sendable {
+        let replicas: [ReplicaID: Replica]
+        let chunks: [ChunkID: CatalogChunk]
     }
 
     /// Challenges one page of replicas, at all nodes at once.
@@ -59,154 +33,97 @@ extension Audit {
             $0.challenged += waiting.count
             $0.total = max($0.total, $0.challenged)
         }
-        var round = try await plan(waiting, chunks: chunks, for: purpose)
-        let byPair = Dictionary(waiting.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
-        while !round.isEmpty { round = try await ask(round, byPair) }
+        let byID = Dictionary(waiting.map { ($0.id, $0) }, uniquingKeysWith: { $1 })
+        let page = Page(replicas: byID, chunks: chunks)
+        let entropy = context.entropy
+        let chosen = rule.perChunk(among: waiting, for: purpose) { entropy.unit() }
+        let bulk = batches(of: waiting.filter { !chosen.contains($0.id) }, page)
+        let sample = Array(batches(of: waiting.filter { chosen.contains($0.id) }, page).joined())
+        // Holders read for their aggregate proofs while the owner encrypts the sources of the others.
+        async let prepared = perChunkChallenges(for: sample)
+        _ = try await bulk.concurrently { try await self.proveInBulk($0, page) }
+        let byNode = Dictionary(grouping: try await prepared, by: \.node).sorted { $0.key < $1.key }
+        _ = try await byNode.concurrently { try await self.prove($0.value, page) }
         try await context.note(exchange(&records, with: [:]))
     }
 
-    private func plan(
-        _ replicas: [Replica], chunks: [ChunkID: CatalogChunk], for purpose: ProofRule.Purpose
-    ) async throws -> Round {
-        let entropy = context.entropy
-        let chosen = rule.perChunk(among: replicas, for: purpose) { entropy.unit() }
-        var round = Round()
-        round.bulk = batches(of: replicas.filter { !chosen.contains($0.id) }, chunks: chunks)
-        for batch in batches(of: replicas.filter({ chosen.contains($0.id) }), chunks: chunks) {
-            round.perChunk.append(try await Challenge(context, node: batch.node, chunks: batch.chunks))
-        }
-        return round
-    }
-
-    private func batches(of replicas: [Replica], chunks: [ChunkID: CatalogChunk]) -> [Batch] {
-        var all: [Batch] = []
-        for (id, group) in Dictionary(grouping: replicas, by: \.node).sorted(by: { $0.key < $1.key }) {
-            guard let node = nodes[id] else { continue }
+    /// One list for each node.
+    private func batches(of replicas: [Replica], _ page: Page) -> [[ProofBatch]] {
+        Dictionary(grouping: replicas, by: \.node).sorted { $0.key < $1.key }.compactMap { id, group in
             var seen: Set<ChunkID> = []
-            let held = group.filter { seen.insert($0.chunk).inserted }.compactMap { chunks[$0.chunk] }
-            // Neighbours on the disk stay in one request, which does not tell their order.
-            let lists = ProofQuestion.batches(of: held, bytesMax: ProofQuestion.batchBytes(at: id, in: context)) {
-                $0.sealedSize
-            }.map { $0.sorted { $0.id < $1.id } }
-            all += lists.map { Batch(node: node, chunks: $0) }
-        }
-        return all
-    }
-
-    /// Returns the round that narrows down the aggregate proofs that failed.
-    private func ask(_ round: Round, _ replicas: [ReplicaID: Replica]) async throws -> Round {
-        let (context, isPatient) = (context, isPatient)
-        return try await withThrowingTaskGroup(of: [Attempt].self) { group in
-            // These go first, so that holders read while the owner encrypts the sources of the others.
-            for (_, own) in Dictionary(grouping: round.bulk, by: \.node.id).sorted(by: { $0.key < $1.key }) {
-                group.addTask { try await Audit.attempts(at: own, in: context, isPatient: isPatient) }
-            }
-            for challenge in try await prepared(round) {
-                group.addTask { [try await Audit.attempt(challenge, isPatient: isPatient)] }
-            }
-            var next = Round()
-            for try await attempts in group {
-                for attempt in attempts {
-                    let challenge = attempt.challenge
-                    switch attempt.answered {
-                    case .wrongSums? where !challenge.lacksSources: next.perChunk.append(challenge.perChunk)
-                    case .wrongSums? where challenge.chunks.count > 1: next.halves += challenge.halves
-                    case let answered?: try await conclude(challenge, answered, replicas, after: attempt.took)
-                    case nil: withdraw(challenge)
-                    }
-                }
-            }
-            return next
+            let held = group.filter { seen.insert($0.chunk).inserted }.compactMap { page.chunks[$0.chunk] }
+            return nodes[id].map { ProofBatch.all(of: held, at: $0, in: context) }
         }
     }
 
-    private func prepared(_ round: Round) async throws -> [Challenge] {
-        let made = try await round.perChunk.prepared(by: resealer)
+    private func perChunkChallenges(for batches: [ProofBatch]) async throws -> [Challenge] {
+        let made = try await batches.challenges(from: resealer, in: context)
         result.fromSource += made.fromSource
-        return round.halves + made.challenges
+        return made.challenges
     }
 
-    /// One node's batches, in turn: a hard disk reads two at once at a fraction of the speed. The keys of the next are
-    /// made meanwhile, which costs two curve multiplications per chunk.
-    private static func attempts(at batches: [Batch], in context: OwnerContext, isPatient: Bool) async throws
-        -> [Attempt]
-    {
-        var made: [Attempt] = []
-        var challenges = try await self.challenges(for: batches.first, in: context)
-        for number in batches.indices {
-            async let next = self.challenges(for: batches.dropFirst(number + 1).first, in: context)
-            for challenge in challenges {
-                // A node that lets one go by is not waited for again and again, until it is asked a second time.
-                if !isPatient, let last = made.last, last.isUnanswered {
-                    made.append(Attempt(challenge: challenge, answered: last.answered, took: .zero))
-                } else {
-                    made.append(try await attempt(challenge, isPatient: isPatient))
-                }
+    /// One node's batches in turn. The keys of the next are made while it reads.
+    private func proveInBulk(_ batches: [ProofBatch], _ page: Page) async throws {
+        var challenges = try await batches.first?.aggregateChallenges(in: context) ?? []
+        for (number, batch) in batches.enumerated() {
+            async let next = batches.dropFirst(number + 1).first?.aggregateChallenges(in: context)
+            try await prove(challenges, page) { failed in
+                let ids = Set(failed.chunks.map(\.id))
+                return try await self.perChunkChallenges(for: [batch.filter(ids.contains)])
             }
-            challenges = try await next
+            challenges = try await next ?? []
         }
-        return made
     }
 
-    private static func challenges(for batch: Batch?, in context: OwnerContext) async throws -> [Challenge] {
-        guard let batch else { return [] }
-        return try await Challenge(context, node: batch.node, chunks: batch.chunks).aggregated()
+    /// - Parameter challenges: all to one node.
+    private func prove(
+        _ challenges: [Challenge], _ page: Page, recheck: (@Sendable (Challenge) async throws -> [Challenge])? = nil
+    ) async throws {
+        guard let node = challenges.first?.node else { return }
+        // A node that lets one go by is not waited for again and again, until it is asked a second time. Then one bad
+        // sector must not make it look silent.
+        let missesMax = silent.contains(node) ? 0 : isPatient ? 2 : 1
+        let run = ProofRun(context: context, isPatient: isPatient, missesMax: missesMax, recheck: recheck)
+        let left = try await run.run(challenges) { try await self.conclude($0, from: node, page) }
+        guard !left.chunks.isEmpty else { return }
+        let asked = left.chunks.compactMap { page.replicas[ReplicaID($0, at: node)] }
+        silent.insert(node)
+        if left.isUnasked || isUnasked(node) {
+            result.unasked[node, default: 0] += asked.count
+            uncount(asked.count)
+        } else if context.stores.isPeer(node) {
+            unanswered[node, default: []] += asked
+        } else {
+            result.skippedInStores[node, default: 0] += asked.count
+            uncount(asked.count)
+        }
     }
 
-    private static func attempt(_ challenge: Challenge, isPatient: Bool) async throws -> Attempt {
-        let context = challenge.context
-        let start = context.time.uptime
-        let answered = try await context.unlessOutOfReach { try await challenge.ask(isPatient: isPatient) }
-        return Attempt(challenge: challenge, answered: answered, took: context.time.uptime - start)
-    }
-
-    /// Takes a challenge that did not reach its node out of the counts.
-    private func withdraw(_ challenge: Challenge) {
-        let count = challenge.chunks.count
-        leaveUnasked(challenge.node.id)
-        result.unasked[challenge.node.id, default: 0] += count
+    /// Takes replicas that got no verdict out of the counts.
+    func uncount(_ count: Int) {
         result.challenged -= count
         progress.update { $0.challenged -= count }
     }
 
-    private func conclude(
-        _ challenge: Challenge, _ answered: Challenge.Answered, _ replicas: [ReplicaID: Replica], after took: Duration
-    ) async throws {
-        let node = challenge.node
-        let asked = challenge.chunks.compactMap { replicas[ReplicaID($0.id, at: node.id)] }
-        let (answers, expires, isWrong): ([ChunkID: ProofAnswer], Timestamp, Bool)
-        switch answered {
-        case .answers(let given, let end): (answers, expires, isWrong) = (given, end, false)
-        case .wrongSums(let given, let end): (answers, expires, isWrong) = (given, end, true)
-        case .silent where !context.stores.isPeer(node.id):
-            silent.insert(node.id)
-            result.challenged -= asked.count
-            result.skippedInStores[node.id, default: 0] += asked.count
-            return
-        case .silent:
-            silent.insert(node.id)
-            unanswered[node.id, default: []] += asked
-            return
+    private func conclude(_ response: Challenge.Response, from node: NodeID, _ page: Page) async throws {
+        let asked = response.verdicts.compactMap { verdict in
+            page.replicas[ReplicaID(verdict.chunk.id, at: node)].map { (replica: $0, verdict: verdict) }
         }
-        let sizes = Dictionary(challenge.chunks.map { ($0.id, $0.sealedSize) }, uniquingKeysWith: { $1 })
-        answering.insert(node.id)
-        if challenge.isAggregate { result.bySums += asked.count } else { result.byChunkProof += asked.count }
+        answering.insert(node)
+        if response.isAggregate { result.bySums += asked.count } else { result.byChunkProof += asked.count }
         var changes: [ReplicaChange] = []
         var trashed: [Replica] = []
-        let numbers = try await context.catalog.numbers(of: asked.map(\.chunk))
+        let numbers = try await context.catalog.numbers(of: asked.map(\.replica.chunk))
         // One moment for all, so that they stand alike and share a row.
         var terms = context.terms
-        for replica in asked {
+        for (replica, verdict) in asked {
             if let number = numbers[replica.chunk] {
                 terms.draw = AuditSchedule.draw(forChunk: number, at: terms.now, secret: context.auditSecret)
             }
-            let answer = answers[replica.chunk]
-            let given = challenge.evidence(replica.chunk, answer, expires: expires)
-            let evidence = isWrong && given == .proof ? .wrongProof : given
-            changes.append(judge(replica, evidence, terms))
-            if !replica.state.counts, evidence == .excuse { excuse(node.id) }
-            guard evidence == .proof, case .proof(_, let standing) = answer else { continue }
-            result.provenBytes += Int64(sizes[replica.chunk, default: 0])
+            changes.append(judge(replica, verdict.evidence, terms))
+            if !replica.state.counts, verdict.evidence == .excuse { excuse(node) }
+            guard let standing = verdict.standing else { continue }
+            result.provenBytes += Int64(verdict.chunk.sealedSize)
             // The holder's books are compared with the owner's: what ends earlier than was believed is so recorded,
             // and what lies in the trash although it is wanted is renewed at once.
             if standing.endsAt != replica.leaseUntil {
@@ -217,9 +134,9 @@ extension Audit {
         let changed = try await context.catalog.apply(changes)
         for replica in changed { count(replica) }
         try await countLost(changes, besides: Set(changed.map(\.id)))
-        records[node.id, default: NodeRecord()] += NodeRecord(changes, after: took)
-        if !trashed.isEmpty { try await renew(trashed: trashed, at: node.id) }
-        try await rolls.note(answered: [node.id], challenge: true)
+        records[node, default: NodeRecord()] += NodeRecord(changes, after: response.took)
+        if !trashed.isEmpty { try await renew(trashed: trashed, at: node) }
+        try await rolls.note(answered: [node], challenge: true)
         progress.update {
             $0.answered += asked.count
             $0.bytes = result.provenBytes

@@ -12,8 +12,7 @@ extension Audit {
         unanswered = [:]
         isPatient = true
         for (node, replicas) in waiting.sorted(by: { $0.key < $1.key }) {
-            result.challenged -= replicas.count
-            progress.update { $0.challenged -= replicas.count }
+            uncount(replicas.count)
             if roll.present.contains(node) { silent.remove(node) }
             try await audit(replicas, for: .retry)
         }

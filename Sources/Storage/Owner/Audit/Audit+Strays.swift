@@ -56,11 +56,9 @@ extension Audit {
             SurplusRule.isNeeded($0, inStore: inStore) && (inStore ? $0.piece == nil : $0.pieces == nil)
         }
         let proof = UnlistedProof(context, resealer)
-        let bytesMax = ProofQuestion.batchBytes(at: holder.id, in: context)
         var count = 0
-        for batch in ProofQuestion.batches(of: needed, bytesMax: bytesMax, size: \.sealedSize) {
-            let claim = UnlistedProof.Claim(node: holder, chunks: batch)
-            let proved = try await context.unlessOutOfReach { try await proof.record([claim]) }
+        for batch in ProofBatch.all(of: needed, at: holder, in: context) {
+            let proved = try await context.unlessOutOfReach { try await proof.record([batch]) }
             guard let proved else { throw OutOfReach() }
             // A holder that names what it cannot prove must not hold up the audit.
             guard let some = proved[holder.id] else { break }

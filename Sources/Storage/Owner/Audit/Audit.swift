@@ -200,8 +200,8 @@ package actor Audit {
         var previous: ReplicaID?
         while !silent.contains(node), context.time.uptime < end {
             // Little more than one question's worth for a slow node, so that the others need not wait for long.
-            let isSlow = ProofQuestion.batchBytes(at: node, in: context) < context.settings.auditBatchBytes
-            let limit = isSlow ? max(4, ProofQuestion.batchBytes(at: node, in: context) >> 19) : Self.pageSize
+            let isSlow = context.proofBytes(at: node) < context.settings.auditBatchBytes
+            let limit = isSlow ? max(4, context.proofBytes(at: node) >> 19) : Self.pageSize
             var page = try await context.catalog.replicasDue(by: context.time.now, on: node, limit: limit)
             if page.isEmpty, present.contains(node), !context.attendance.excused(at: context.time.uptime).contains(node)
             {

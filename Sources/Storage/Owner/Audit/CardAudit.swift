@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
 /// Asks holders in an owner's place, by a card that it gave. Nothing is recorded, and nobody is judged: whoever asks tells the owner.
 package struct CardAudit: Sendable {
@@ -19,7 +20,6 @@ package struct CardAudit: Sendable {
     private let file: AuditCardFile
     /// Of the node that asks.
     private let context: OwnerContext
-    private static let bytesMax = 64 << 20
 
     package init(_ file: AuditCardFile, by context: OwnerContext) { (self.file, self.context) = (file, context) }
 
@@ -49,55 +49,40 @@ package struct CardAudit: Sendable {
     private func ask(_ node: NodeID, for copies: [Copy], of card: AuditCard, after earlier: Outcome) async throws
         -> Outcome
     {
-        var outcome = earlier
-        guard !outcome.isSilent else {
-            outcome.open += copies.count
-            return outcome
-        }
-        var waiting = Dictionary(grouping: copies, by: \.chunk.epoch).values.flatMap(Self.batches)
-        while let batch = waiting.popLast() {
-            try Task.checkCancellation()
-            let question = Self.question(to: node, for: batch, seed: context.entropy.bytes32())
-            let start = context.time.uptime
-            var response: ProofQuestion.Answer?
-            do {
-                response = try await question.ask(by: context)
-            } catch {
-                guard context.isOutOfReach(error, askedAt: start) else { throw error }
-                outcome.isUnasked = true
-            }
-            guard let answer = response, let sums = answer.sums else {
-                outcome.open += batch.count + waiting.reduce(0) { $0 + $1.count }
-                outcome.isSilent = true
-                break
-            }
-            let proved = batch.filter { answer.isProof(of: $0.part.id) }
-            let isRight = card.factors(of: batch[0].chunk).hold(
-                sums, of: proved.map(\.part), seed: question.seed, node: node)
-            guard isRight || batch.count == 1 else {
-                let middle = batch.count / 2
-                waiting += [Array(batch[..<middle]), Array(batch[middle...])]
-                continue
-            }
-            for copy in batch {
-                switch answer.given[copy.part.id] {
-                case .proof where isRight: outcome.proved += 1
-                case nil, .busy: outcome.open += 1
-                case .proof, .unknown, .damaged, .missing: outcome.lost.append(copy.part.id)
-                }
+        let outcome = Latest(earlier)
+        var left = ProofRun.Unanswered(chunks: copies.map(\.part.id), isUnasked: earlier.isUnasked)
+        if !earlier.isSilent {
+            let challenges = challenges(to: node, for: copies, of: card)
+            left = try await ProofRun(context: context, isPatient: true).run(challenges) { response in
+                outcome.update { $0.count(response.verdicts) }
             }
         }
-        return outcome
+        var result = outcome.value
+        result.open += left.chunks.count
+        (result.isSilent, result.isUnasked) = (!left.chunks.isEmpty, left.isUnasked)
+        return result
     }
 
-    private static func batches(_ copies: [Copy]) -> [[Copy]] {
-        ProofQuestion.batches(of: copies, bytesMax: bytesMax) { $0.part.sealedSize }
+    private func challenges(to node: NodeID, for copies: [Copy], of card: AuditCard) -> [Challenge] {
+        let epochs = Dictionary(grouping: copies, by: \.chunk.epoch).sorted { $0.key < $1.key }
+        let bytesMax = context.proofBytes(at: node)
+        return epochs.flatMap { ProofPace.batches(of: $0.value, bytesMax: bytesMax, size: \.part.sealedSize) }.map {
+            batch in
+            let chunks = batch.map { Challenge.Chunk(id: $0.part.id, sealedSize: $0.part.sealedSize, key: $0.key) }
+            let parts = Dictionary(batch.map { ($0.part.id, $0.part) }, uniquingKeysWith: { $1 })
+            return Challenge(node: node, chunks: chunks, check: .sums(card.factors(of: batch[0].chunk), parts))
+        }
     }
+}
 
-    private static func question(to node: NodeID, for copies: [Copy], seed: Bytes32) -> ProofQuestion {
-        ProofQuestion(
-            node: node, seed: seed, chunks: copies.map(\.part.id),
-            keys: Dictionary(copies.map { ($0.part.id, $0.key) }, uniquingKeysWith: { $1 }), wantsSums: true,
-            patience: ProofQuestion.longPatience)
+extension CardAudit.Outcome {
+    fileprivate mutating func count(_ verdicts: [Challenge.Verdict]) {
+        for verdict in verdicts {
+            switch verdict.evidence {
+            case .proof: proved += 1
+            case .excuse: open += 1
+            case .wrongProof, .denial, .damage: lost.append(verdict.chunk.id)
+            }
+        }
     }
 }

@@ -1,161 +1,111 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudRuntime
 
-/// One challenge to one node: many chunks, a fresh seed, and what the right answers would be built from.
+/// One request to one holder for proofs of many chunks, with all that it takes to check the response.
 struct Challenge: Sendable {
-    /// What an aggregate proof is checked with.
-    private struct SumKeys: Sendable {
-        let factors: ProofFactors
-        var parts: [ChunkID: ProofSums.Part] = [:]
+    struct Chunk: Sendable {
+        let id: ChunkID
+        let sealedSize: Int
+        /// What the owner and this holder share for the chunk.
+        let key: [UInt8]
     }
 
-    let context: OwnerContext
-    let node: KnownNode
-    private(set) var chunks: [CatalogChunk]
-    let seed: Bytes32
-    /// For one that is answered by sums: those are checked without any of the data.
-    private let proofs: SumKeys?
-    /// Its chunks were found to have no reference copy, so only halving can narrow down a failure.
-    let lacksSources: Bool
-    /// `D` of each chunk under this seed; absent where no reference copy could be had.
-    private var digests: [ChunkID: Bytes32] = [:]
-
-    /// The keys that this owner and this node share, one for each chunk.
-    private let keys: [ChunkID: [UInt8]]
-
-    init(_ context: OwnerContext, node: KnownNode, chunks: [CatalogChunk]) async throws {
-        self.context = context
-        self.node = node
-        self.chunks = chunks
-        proofs = nil
-        lacksSources = false
-        seed = context.entropy.bytes32()
-        let right = try await context.vaults.claims(to: chunks.map(\.handle))
-        var keys: [ChunkID: [UInt8]] = [:]
-        for chunk in chunks {
-            keys[chunk.id] = try context.keys.pairwiseKey(
-                ownership: right.keys(of: chunk.id), agreementKey: node.agreementKey, chunk: chunk.id)
-        }
-        self.keys = keys
+    enum Check: Sendable {
+        /// An aggregate proof, which is checked without any of the data. Each request has a new seed.
+        case sums(ProofFactors, [ChunkID: ProofSums.Part])
+        /// A proof of each chunk, which is checked against `D` of its reference copy under this seed.
+        case digests([ChunkID: Bytes32], seed: Bytes32)
     }
 
-    /// The same node and keys, and some of the chunks.
-    private init(_ other: Challenge, _ chunks: [CatalogChunk], by proofs: SumKeys?, lacksSources: Bool) {
-        (context, node, keys) = (other.context, other.node, other.keys)
-        (self.chunks, self.proofs, self.lacksSources) = (chunks, proofs, lacksSources)
-        seed = context.entropy.bytes32()
+    /// What a holder has given away about one chunk.
+    struct Verdict: Sendable {
+        let chunk: Chunk
+        let evidence: LossRule.Evidence
+        /// nil unless the chunk was proved.
+        var standing: Standing?
+
+        var wasRead: Bool { evidence == .proof || evidence == .wrongProof }
+        var isTrashed: Bool { standing?.trashedUntil != nil }
     }
 
-    var isAggregate: Bool { proofs != nil }
-
-    /// The same chunks under a new seed, for a proof of each. It has to be prepared.
-    var perChunk: Challenge { Challenge(self, chunks, by: nil, lacksSources: false) }
-
-    /// The same chunks, for aggregate proofs.
-    func aggregated() async throws -> [Challenge] { try await aggregated(chunks, lacksSources: false) }
-
-    /// Takes out the chunks that have no reference copy, and returns aggregate challenges for them.
-    mutating func takeUnexpected() async throws -> [Challenge] {
-        let unexpected = chunks.filter { digests[$0.id] == nil }
-        guard !unexpected.isEmpty else { return [] }
-        let taken = Set(unexpected.map(\.id))
-        chunks.removeAll { taken.contains($0.id) }
-        return try await aggregated(unexpected, lacksSources: true)
+    struct Response: Sendable {
+        let verdicts: [Verdict]
+        /// False for a wrong aggregate proof. Its verdicts are evidence only if there is just one.
+        var holds = true
+        let isAggregate: Bool
+        var took = Duration.zero
     }
 
-    /// One challenge, unless some chunks are from under another recovery phrase and have other factors.
-    private func aggregated(_ chunks: [CatalogChunk], lacksSources: Bool) async throws -> [Challenge] {
-        var groups: [SumKeys] = []
-        for (epoch, members) in Dictionary(grouping: chunks, by: \.epoch).sorted(by: { $0.key < $1.key }) {
-            let own = try await context.vaults.ownership(of: epoch).proofs
-            let index = groups.firstIndex { $0.factors.seed.constantTimeEquals(own.factors.seed) } ?? groups.endIndex
-            if index == groups.endIndex { groups.append(SumKeys(factors: own.factors)) }
-            for chunk in members { groups[index].parts[chunk.id] = own.part(chunk) }
-        }
-        return groups.map { group in
-            Challenge(self, chunks.filter { group.parts[$0.id] != nil }, by: group, lacksSources: lacksSources)
-        }
-    }
+    let node: NodeID
+    let chunks: [Chunk]
+    let check: Check
 
-    /// For sums that were wrong: which chunk it is, the halves tell.
-    var halves: [Challenge] {
-        let middle = chunks.count / 2
-        return [chunks[..<middle], chunks[middle...]].map {
-            Challenge(self, Array($0), by: proofs, lacksSources: lacksSources)
-        }
-    }
+    var isAggregate: Bool { if case .sums = check { true } else { false } }
 
-    /// Works out the right answer for one of its chunks.
-    mutating func expect(_ chunk: ChunkID, _ sealed: [UInt8]) {
-        guard keys[chunk] != nil else { return }
-        digests[chunk] = StorageProof.digest(seed: seed, chunk: chunk, sealed: sealed)
-    }
-
-    enum Answered: Sendable {
-        case answers([ChunkID: ProofAnswer], expires: Timestamp)
-        /// Sums that are not those of the chunks, several or one.
-        case wrongSums([ChunkID: ProofAnswer], expires: Timestamp)
-        case silent
-    }
-
-    /// - Parameter isPatient: waits as long as a node may read.
-    func ask(isPatient: Bool = false) async throws -> Answered {
-        let bytes = chunks.reduce(0) { $0 + $1.sealedSize }
+    /// nil if the holder does not respond.
+    /// - Parameter isPatient: waits as long as a holder may read.
+    func ask(by context: OwnerContext, isPatient: Bool) async throws -> Response? {
         let (paces, start) = (context.paces.proving, context.time.uptime)
-        let usual = ProofQuestion.patience(forReading: bytes)
-        let learnt = paces.isKnown(node.id) ? paces.allowance(for: bytes, at: node.id) : .zero
-        let question = ProofQuestion(
-            node: node.id, seed: seed, chunks: chunks.map(\.id), keys: keys, wantsSums: proofs != nil,
-            patience: isPatient ? ProofQuestion.longPatience : min(usual + learnt, ProofQuestion.longPatience))
-        guard let answer = try await question.ask(by: context) else { return .silent }
-        // A short time is mostly the way there and back, or a disk that woke up.
-        let read = chunks.filter { answer.isProof(of: $0.id) }.reduce(0) { $0 + $1.sealedSize }
-        if paces.isKnown(node.id) || context.time.uptime - start > usual {
-            paces.end(paces.begin(read, at: node.id, now: start), at: node.id, now: context.time.uptime)
+        let bytes = chunks.reduce(0) { $0 + $1.sealedSize }
+        let usual = ProofPace.usualTimeout(forReading: bytes)
+        // Its rate limit may still be paying for the last chunk of the challenge before.
+        let learnt = paces.isKnown(node) ? paces.allowance(for: bytes + Limits.sealedChunkSizeMax, at: node) : .zero
+        let timeout = isPatient ? ProofPace.longTimeout : min(usual + learnt, ProofPace.longTimeout)
+        guard var response = try await send(by: context, timeout: timeout) else { return nil }
+        response.took = context.time.uptime - start
+        let read = response.verdicts.filter(\.wasRead).reduce(0) { $0 + $1.chunk.sealedSize }
+        let speed = paces.speed(at: node)
+        if let time = ProofPace.sampleTime(of: read, took: response.took, usualTimeout: usual, speed: speed) {
+            paces.end(paces.begin(read, at: node, now: start), at: node, now: start + time)
         }
-        return holds(answer)
-            ? .answers(answer.given, expires: answer.expires) : .wrongSums(answer.given, expires: answer.expires)
+        return response
     }
 
-    /// Whether sums, if there are any, are those of the chunks that the node says it has.
-    private func holds(_ answer: ProofQuestion.Answer) -> Bool {
-        guard let proofs, let sums = answer.sums else { return true }
-        let proved = proofs.parts.values.filter { answer.isProof(of: $0.id) }
-        return proofs.factors.hold(sums, of: proved, seed: seed, node: node.id)
+    private func send(by context: OwnerContext, timeout: Duration) async throws -> Response? {
+        let seed = if case .digests(_, let seed) = check { seed } else { context.entropy.bytes32() }
+        let keys = Dictionary(chunks.map { ($0.id, $0.key) }, uniquingKeysWith: { $1 })
+        let expires = Latest(Timestamp(milliseconds: 0))
+        let response = try await context.peers.answer(from: node, .prove, timeout: timeout) { head in
+            expires.set(head.expires)
+            let request = ProofRequest(context: head, seed: seed, chunks: chunks.map(\.id), wantsSums: isAggregate)
+            return request.tagged { keys[$0, default: []] }
+        } accept: {
+            try? ProofResponse.verified(Array($0), from: node, request: $1, count: chunks.count, withSums: isAggregate)
+        }
+        guard let response else { return nil }
+        let holds = holds(response, seed: seed)
+        let verdicts = zip(chunks, response.answers).map { chunk, answer in
+            verdict(on: chunk, answer, sumsHold: holds, expires: expires.value)
+        }
+        return Response(verdicts: verdicts, holds: holds, isAggregate: isAggregate)
     }
 
-    func evidence(_ chunk: ChunkID, _ answer: ProofAnswer?, expires: Timestamp) -> LossRule.Evidence {
+    /// Whether the sums, if any were asked for, are those of the chunks that the holder says it has.
+    private func holds(_ response: ProofResponse, seed: Bytes32) -> Bool {
+        guard case .sums(let factors, let parts) = check else { return true }
+        let claimed = zip(chunks, response.answers).compactMap { chunk, answer in
+            if case .proof = answer { parts[chunk.id] } else { nil }
+        }
+        return factors.hold(response.sums ?? ProofSums(), of: claimed, seed: seed, node: node)
+    }
+
+    private func verdict(on chunk: Chunk, _ answer: ProofAnswer, sumsHold: Bool, expires: Timestamp) -> Verdict {
         switch answer {
-        case nil, .busy: return .excuse
-        case .unknown, .missing: return .denial
-        case .damaged: return .damage
-        // Sums were checked when they came.
-        case .proof where proofs != nil: return .proof
-        case .proof(let proof, _):
-            guard let digest = digests[chunk], let key = keys[chunk] else { return .excuse }
-            let expected = StorageProof.answer(
-                key: key, chunk: chunk, node: node.id, seed: seed, expires: expires, digest: digest)
-            return proof.constantTimeEquals(expected) ? .proof : .wrongProof
+        case .busy: return Verdict(chunk: chunk, evidence: .excuse)
+        case .unknown, .missing: return Verdict(chunk: chunk, evidence: .denial)
+        case .damaged: return Verdict(chunk: chunk, evidence: .damage)
+        case .proof(let proof, let standing):
+            let isRight = sumsHold && matches(proof, of: chunk, expires: expires)
+            return Verdict(chunk: chunk, evidence: isRight ? .proof : .wrongProof, standing: isRight ? standing : nil)
         }
     }
-}
 
-extension [Challenge] {
-    /// Ready to be asked: each chunk is made again once, and digested under every node's seed; what has no source is asked for by sums.
-    /// - Returns: also how many chunks were made again.
-    func prepared(by resealer: SourceResealer) async throws -> (challenges: [Challenge], fromSource: Int) {
-        var users: [ChunkID: (chunk: CatalogChunk, indices: [Int])] = [:]
-        for (index, challenge) in enumerated() {
-            for chunk in challenge.chunks { users[chunk.id, default: (chunk, [])].indices.append(index) }
-        }
-        var (challenges, bySums, fromSource) = (self, [Challenge](), 0)
-        for (id, use) in users.sorted(by: { $0.key < $1.key }) {
-            try Task.checkCancellation()
-            guard let sealed = try await resealer.sealed(use.chunk) else { continue }
-            fromSource += 1
-            for index in use.indices { challenges[index].expect(id, sealed) }
-        }
-        for index in indices { bySums += try await challenges[index].takeUnexpected() }
-        return (challenges.filter { !$0.chunks.isEmpty } + bySums, fromSource)
+    private func matches(_ proof: Bytes32, of chunk: Chunk, expires: Timestamp) -> Bool {
+        guard case .digests(let digests, let seed) = check else { return true }
+        guard let digest = digests[chunk.id] else { return false }
+        let expected = StorageProof.answer(
+            key: chunk.key, chunk: chunk.id, node: node, seed: seed, expires: expires, digest: digest)
+        return proof.constantTimeEquals(expected)
     }
 }

@@ -35,7 +35,7 @@ struct UnlistedCopies {
 
     /// Node by node; those first that say they have most.
     /// - Parameter lost: these cannot be placed again, so a copy in the trash is taken back.
-    private func claims(to chunks: [CatalogChunk], lost: Set<ChunkID>) async throws -> [UnlistedProof.Claim] {
+    private func claims(to chunks: [CatalogChunk], lost: Set<ChunkID>) async throws -> [ProofBatch] {
         let known = try await context.catalog.replicas(of: chunks.map(\.id))
         let locator = Locator(context)
         let found = try await locator.find(
@@ -49,7 +49,7 @@ struct UnlistedCopies {
         let byNode = Dictionary(grouping: news.map { AcceptedReplica($0, reception) }, by: \.node.id)
         return byNode.values.sorted { $0.count > $1.count }.prefix(Self.nodesMax).map { claimed in
             let ids = Set(claimed.map(\.replica.chunk))
-            return UnlistedProof.Claim(node: claimed[0].node, chunks: chunks.filter { ids.contains($0.id) })
+            return ProofBatch(node: claimed[0].node, chunks: chunks.filter { ids.contains($0.id) })
         }
     }
 }

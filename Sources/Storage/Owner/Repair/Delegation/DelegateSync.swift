@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 
 /// The owner's exchange with a delegate: it takes over the delegate's findings, and brings its list up to date.
 /// The delegate's word only decides what is checked. A copy counts once its holder has proved it to the owner.
@@ -102,12 +103,33 @@ package struct DelegateSync: Sendable {
         {
             var open = Set(chunks.map(\.id))
             if let holder = known.first(where: { $0.id == node }) {
-                let result = try await ReportedCopies(context, at: holder).verify(chunks)
+                let result = try await verify(chunks, at: holder)
                 news.proved += result.proved
                 open = result.open
             }
             for chunk in open { news.open[chunk, default: []].append(node) }
         }
+    }
+
+    /// Records the reported copies that their holder proves.
+    /// - Returns: also the copies that it has neither proved nor failed.
+    private func verify(_ chunks: [CatalogChunk], at holder: KnownNode) async throws -> (
+        proved: Int, open: Set<ChunkID>
+    ) {
+        var challenges: [Challenge] = []
+        for batch in ProofBatch.all(of: chunks, at: holder, in: context) {
+            challenges += try await batch.aggregateChallenges(in: context)
+        }
+        let result = Latest((proved: 0, open: Set(chunks.map(\.id))))
+        _ = try await ProofRun(context: context, isPatient: true).run(challenges) { response in
+            let decided = response.verdicts.filter { $0.evidence != .excuse }
+            let proved = try await context.record(proved: decided.filter { !$0.isTrashed }, at: holder)
+            result.update {
+                $0.proved += proved.count
+                $0.open.subtract(decided.map(\.chunk.id))
+            }
+        }
+        return result.value
     }
 
     /// Sends the pages that differ, and removes the others.

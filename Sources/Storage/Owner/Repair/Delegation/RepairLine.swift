@@ -33,7 +33,7 @@ package struct RepairLine: Sendable {
         case .probe, .revoke, .other: .seconds(10)
         case .offer, .offerBySection: .seconds(20)
         case .readSection, .readPage, .writePage: .seconds(60)
-        case .check, .fetch, .store: ProofQuestion.longPatience
+        case .check, .fetch, .store: ProofPace.longTimeout
         }
     }
 }
