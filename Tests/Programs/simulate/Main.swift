@@ -25,6 +25,7 @@ enum Main {
         if arguments.first == "--durability" { exit(DurabilityReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--scale" { exit(ScaleReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--crashes" { exit(CrashReport.run(Array(arguments.dropFirst()))) }
+        if arguments.first == "--destinations" { exit(DestinationsReport.run(Array(arguments.dropFirst()))) }
         guard let request = Request(arguments) else {
             StandardStream.error.write(Request.usage)
             exit(arguments.contains("--help") || arguments.contains("-h") ? 0 : 2)

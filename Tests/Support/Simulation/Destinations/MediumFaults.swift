@@ -1,0 +1,66 @@
+import QuloudCore
+
+/// Stands between a destination's code and its disk or bucket, and delays, blocks or fails calls.
+final class MediumFaults: Sendable {
+    enum Call: Equatable, Sendable {
+        case identify, identifyFileSystem, checkWriting, measure, openIndex, listFiles, listPacks, readPack, remove
+        case readFile(String)
+        case write(bytes: Int)
+
+        var changesStore: Bool {
+            switch self {
+            case .write, .remove: true
+            default: false
+            }
+        }
+    }
+
+    enum Effect: Sendable {
+        case delay(Duration)
+        /// Until the rule is replaced.
+        case hang
+        case fail(BlobStoreError)
+    }
+
+    struct Rule: Sendable {
+        var effect: @Sendable (Call) -> Effect? = { _ in nil }
+        var writeObstacle: String?
+        /// What a store's adapter says while calls wait.
+        var waitReason = "it does not answer"
+        /// Overrides what the medium measures.
+        var freeBytes: (@Sendable () -> Int64)?
+    }
+
+    /// The uptime at which the first pack was committed since this was last cleared.
+    let firstCommit = Latest<Duration?>(nil)
+    let time: any TimeSource
+    private let state = Latest((rule: Rule(), number: 0))
+
+    init(_ time: any TimeSource) { self.time = time }
+
+    var rule: Rule { state.value.rule }
+
+    func set(_ rule: Rule) { state.update { $0 = (rule, $0.number + 1) } }
+
+    func holdsUp(_ call: Call) -> Bool {
+        switch rule.effect(call) {
+        case .delay, .hang: true
+        case .fail, nil: false
+        }
+    }
+
+    /// Waits in a task of its own, which cancellation does not reach, just as it does not reach a system call.
+    func pass(_ call: Call) async throws(BlobStoreError) {
+        let (rule, number) = state.value
+        switch rule.effect(call) {
+        case nil: return
+        case .delay(let delay): await Task { try? await time.sleep(for: delay) }.value
+        case .hang: await Task { try? await state.wait { $0.number != number } }.value
+        case .fail(let error): throw error
+        }
+    }
+
+    func room(_ measured: DiskRoom) -> DiskRoom {
+        DiskRoom(freeBytes: rule.freeBytes?() ?? measured.freeBytes, totalBytes: measured.totalBytes)
+    }
+}
