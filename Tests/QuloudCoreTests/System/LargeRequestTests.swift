@@ -113,7 +113,9 @@ extension SystemTests {
                 for chunk in chunks { owner.catalog.forget(ReplicaID(chunk, at: first[0].id)) }
                 let run = try #require(try await owner.catalog.mailboxes().first)
                 let mailbox = OwnerMailbox(record: run, keys: try owner.context.keys.mailbox(number: run.number))
-                let placer = Placer(owner.context, mailbox: mailbox, memoryMax: 1 << 20) { _ in }
+                let placer = Placer(
+                    owner.context, to: UploadTarget(peersOf: owner.context), for: .repair, mailbox: mailbox,
+                    memoryMax: 1 << 20)
                 await placer.dropSurplus([first[0].id: chunks])
                 #expect(try await first[0].holdings().allSatisfy { $0.state == .trashed })
             }

@@ -72,7 +72,7 @@ actor Checkpoints {
         try await slices.beginNext()
         isResting = false
         try await log.beginSlice()
-        try await run.resume()
+        await run.resume()
     }
 
     /// Throws `BackupStopped` when the node stops and cannot wait any longer for the upload of what was read.

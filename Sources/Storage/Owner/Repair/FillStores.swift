@@ -2,7 +2,7 @@ import QuloudCore
 
 /// Gives each attached store the chunks that it lacks, from the unchanged files or from other holders, and then the head.
 package struct FillStores: Sendable {
-    private let context: OwnerContext
+    let context: OwnerContext
     private let tree: any SourceTree
     private let slices: Slices
     private let observer: Observer
@@ -43,10 +43,9 @@ package struct FillStores: Sendable {
             return 0
         }
         let outOfReach = Latest(0)
-        let written = try await placing(at: store) { placer in
-            let supply = Supply(context, tree: tree)
+        let written = try await upload(to: store) { run, supply in
             for start in stride(from: 0, through: try await context.catalog.lastChunkNumber(), by: Self.stretch) {
-                let missed = try await order(start..<start + Self.stretch, for: store, from: placer, supply)
+                let missed = try await order(start..<start + Self.stretch, for: store, in: run, supply)
                 outOfReach.update { $0 += missed }
             }
         }
@@ -59,7 +58,8 @@ package struct FillStores: Sendable {
     }
 
     /// Returns how many of them could not be had.
-    private func order(_ numbers: Range<Int>, for store: KnownStore, from placer: Placer, _ supply: Supply) async throws
+    private func order(_ numbers: Range<Int>, for store: KnownStore, in run: UploadRun, _ supply: ChunkSupply)
+        async throws
         -> Int
     {
         var missed: Set<ChunkID> = []
@@ -69,24 +69,19 @@ package struct FillStores: Sendable {
             hasYielded = false
             for chunk in try await lacking(numbers, at: store) where !missed.contains(chunk.id) {
                 try Task.checkCancellation()
-                guard let sealed = try await supply.sealed(chunk) else {
+                guard let sealed = try await supply.forStore(chunk) else {
                     missed.insert(chunk.id)
                     continue
                 }
-                try await placer.place(Placer.Order(whole: chunk, sealed, news: nil, copies: 1))
-                guard slices.isDue else { continue }
-                slices.end()
-                _ = try await placer.flush()
-                try await slices.beginNext()
-                try await placer.resume()
-                hasYielded = true
-                break
+                try await run.upload(chunk.id, stores: Placer.Order(whole: chunk, sealed))
+                hasYielded = try await run.yields(by: slices)
+                if hasYielded { break }
             }
         }
         return missed.count
     }
 
-    /// Without those that the store turns out to have, as after a recovery from elsewhere.
+    /// Without those that the store turns out to have, as when it finished a pack after a run had left it out.
     private func lacking(_ numbers: Range<Int>, at store: KnownStore) async throws -> [CatalogChunk] {
         let chunks = try await context.catalog.chunks(lackingAt: store.id, numbered: numbers, withUnplaced: false)
         guard !chunks.isEmpty else { return [] }
@@ -97,79 +92,23 @@ package struct FillStores: Sendable {
         return chunks.filter { !held.contains($0.id) }
     }
 
-    /// A full store may release pruned chunks once it has a head that does not lead to them.
-    private func releaseSpace(at store: KnownStore) async throws {
-        guard try await context.catalog.pendingReleases()[store.id] != nil, let head = try await context.catalog.head()
-        else { return }
-        let history = try await context.catalog.chunks(context.historyChunks().map(\.id)).values.sorted {
-            $0.id < $1.id
-        }
-        do {
-            _ = try await store.attached?.usingReserve {
-                try await placing(at: store, needsLittle: true) { placer in
-                    let supply = Supply(context, tree: tree)
-                    for chunk in history {
-                        guard let sealed = try await supply.sealed(chunk) else { continue }
-                        try await placer.place(Placer.Order(whole: chunk, sealed, news: nil, copies: 1))
-                    }
-                }
-            }
-        } catch  where StoreWriteFailure(error, at: store.store) != nil {
-            return
-        }
-        _ = try await HeadKeeper(context).giveToStores(head, full: store.id)
-    }
-
     /// Returns how many copies the store confirmed.
-    private func placing(
-        at store: KnownStore, needsLittle: Bool = false, _ order: @escaping @Sendable (Placer) async throws -> Void
+    func upload(
+        to store: KnownStore, for purpose: UploadPurpose = .content,
+        _ feed: @escaping @Sendable (UploadRun, ChunkSupply) async throws -> Void
     ) async throws -> Int {
-        guard let holder = store.writable else { return 0 }
-        let context = context.uploading(to: store, holder)
+        guard let target = UploadTarget(store, of: context) else { return 0 }
         let progress = ProgressMeter(HealProgress(), time: context.time) { [observer] in observer(.heal($0)) }
-        let placer = Placer(
-            context, mailbox: try await OwnerMailbox.fresh(context), memoryMax: context.settings.memoryMax,
-            needsLittle: needsLittle, needsAll: true
-        ) { count in
+        defer { progress.finish() }
+        let run = try await UploadRun(
+            context, to: [target], for: purpose, memoryMax: context.settings.memoryMax,
+            delaysOthers: UploadTarget.all(of: context).count > 1
+        ) { count, _ in
             progress.update { $0.replicasPlaced += count }
-        } concluded: { _, _ in
+        } concluded: { _ in
             progress.update { $0.chunks += 1 }
         }
-        defer { progress.finish() }
-        return try await withThrowingTaskGroup(of: Int.self) { group in
-            group.addTask { try await context.releaseLock.uploading(placer.run).replicas }
-            group.addTask {
-                try await order(placer)
-                await placer.close()
-                return 0
-            }
-            return try await group.reduce(0, +)
-        }
-    }
-}
-
-/// Where the bytes for a store come from.
-private struct Supply: Sendable {
-    private let context: OwnerContext
-    private let resealer: SourceResealer
-    private let fetcher: ChunkFetcher
-
-    init(_ context: OwnerContext, tree: any SourceTree) {
-        self.context = context
-        resealer = SourceResealer(context, tree: tree)
-        fetcher = ChunkFetcher(context)
-    }
-
-    /// Nil if nothing within reach has it.
-    func sealed(_ chunk: CatalogChunk) async throws -> [UInt8]? {
-        if let remade = try await resealer.sealed(chunk) { return remade }
-        let hasSource = context.stores.attached.contains { $0.store.role == nil }
-        guard try await context.areWithinReach([chunk]) || hasSource else { return nil }
-        do {
-            return try await fetcher.sealed(chunk.handle).bytes
-        } catch  where error is ChunkUnavailable || error is FabricError {
-            try Task.checkCancellation()
-            return nil
-        }
+        _ = try await run.run { try await feed(run, ChunkSupply(context, tree: tree, observer: observer)) }
+        return progress.value.replicasPlaced
     }
 }

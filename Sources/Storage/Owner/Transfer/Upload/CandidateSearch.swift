@@ -1,26 +1,13 @@
 import QuloudCore
 
-/// Nobody is there to take chunks.
-package struct NoHolders: Error, Sendable {
-    /// Holders of this owner's data that did not answer. Here and below, with their labels.
-    var offline: [NodeID: String] = [:]
-    /// Holders that answered, but want data moved away.
-    var draining: [NodeID: String] = [:]
-    /// Holders that answered, but whose clocks differ from this machine's.
-    var outOfSync: [NodeID: String] = [:]
-}
-
-/// Too few are there for pieces to bring anything back.
-package struct TooFewHolders: Error, Sendable, Equatable {
-    package let found: Int
-    package let needed: Int
-}
-
 /// Finds the nodes that have room for chunks, for one run of a `Placer`: first as many as a quorum needs, then all that answer
 /// in time, and anew when some of them let the run down.
 actor CandidateSearch {
     private let context: OwnerContext
+    private let target: UploadTarget
+    /// How many holders there have to be for the run to be worth anything.
     private let least: Int
+    /// If all holders are full, the run may still be small enough for them.
     private let triesFull: Bool
     /// Of the last look, from holders without room.
     private var full: [Announcement] = []
@@ -45,15 +32,12 @@ actor CandidateSearch {
     /// Holders that announced themselves, whether they have room or not.
     var holders: Int { candidates.holders.count }
 
-    /// - Parameters:
-    ///   - needsLittle: only small chunks are to be placed.
-    ///   - least: as for `Placer`.
-    ///   - triesFull: if all holders are full, the run may still be small enough for them.
-    init(_ context: OwnerContext, needsLittle: Bool = false, least: Int = 1, triesFull: Bool = false) {
-        self.triesFull = triesFull
-        self.least = least
+    init(_ context: OwnerContext, in target: UploadTarget, for purpose: UploadPurpose) {
         self.context = context
-        candidates = Candidates(needsLittle: needsLittle)
+        self.target = target
+        least = purpose == .content ? target.settings.pieces?.needed ?? 1 : 1
+        triesFull = purpose != .repair
+        candidates = Candidates(needsLittle: purpose == .history)
     }
 
     /// Waits until a quorum is there, while others may still answer.
@@ -87,7 +71,7 @@ actor CandidateSearch {
                 try await look(within: nil)
             }
             let known = try await Discovery(context).expected()
-            while found.count < context.settings.places,
+            while found.count < target.settings.places,
                 try await lookLonger(most: found.isEmpty || !isHere(known) ? 4 : 2)
             {}
             if found.isEmpty, !full.isEmpty { try await fallBackOnFullHolders() }
@@ -104,7 +88,7 @@ actor CandidateSearch {
     private func noHolders() async -> NoHolders {
         var error = NoHolders()
         let off = context.clock.off
-        for answer in answered where context.mayUpload(to: answer.node) {
+        for answer in answered where target.admits(answer.node) {
             if off[answer.node] != nil {
                 error.outOfSync[answer.node] = answer.label
             } else if answer.notice != nil {
@@ -115,7 +99,7 @@ actor CandidateSearch {
         let holding: Set<NodeID> = (try? await context.holdingNodes()) ?? []
         let known: [KnownNode] = (try? await context.catalog.nodes()) ?? []
         for node in known where holding.contains(node.id) && !online.contains(node.id) {
-            if context.mayUpload(to: node.id) { error.offline[node.id] = node.label }
+            if target.admits(node.id) { error.offline[node.id] = node.label }
         }
         return error
     }
@@ -135,7 +119,7 @@ actor CandidateSearch {
 
     /// Looks for twice as long as before. False when it was as long as `most` times the usual already.
     private func lookLonger(most: Int) async throws -> Bool {
-        let usual = context.settings.placement.discovery
+        let usual = target.settings.placement.discovery
         guard patience < usual * most else { return false }
         patience = max(patience, usual) * 2
         try await look(within: patience)
@@ -160,9 +144,9 @@ actor CandidateSearch {
         let nodes = try await context.catalog.summary().byNode
         let stored = Dictionary(nodes.map { ($0.node.id, $0.sealedBytes) }, uniquingKeysWith: { $1 })
         defer { storedAtStall = stored }
-        guard let before = storedAtStall, context.links?.isUploading != true else { return }
+        guard let before = storedAtStall, target.links?.isUploading != true else { return }
         let idle = found.map(\.node).filter { stored[$0, default: 0] <= before[$0, default: 0] }
-        if found.count - idle.count < context.settings.places { doubted.formUnion(idle) }
+        if found.count - idle.count < target.settings.places { doubted.formUnion(idle) }
     }
 
     /// Looks for holders to stand in for those that were removed from the fabric during the run.
@@ -171,8 +155,8 @@ actor CandidateSearch {
         let retired = context.attendance.retired.intersection(candidates.holders.map(\.node)).subtracting(irreplaceable)
         guard !retired.isEmpty else { return [] }
         var others: Int { found.count { !retired.contains($0.node) } }
-        if others < context.settings.places { patience = .zero }
-        while others < context.settings.places, try await lookLonger(most: others == 0 ? 4 : 2) {}
+        if others < target.settings.places { patience = .zero }
+        while others < target.settings.places, try await lookLonger(most: others == 0 ? 4 : 2) {}
         guard others > 0 else {
             irreplaceable.formUnion(retired)
             return []
@@ -184,7 +168,7 @@ actor CandidateSearch {
 
     /// Drops and returns the holders that have vanished from the LAN, unless the run cannot do without them.
     func dropGone() async -> Set<NodeID> {
-        guard let links = context.links else { return [] }
+        guard let links = target.links else { return [] }
         let gone = await links.gone(among: candidates.holders.map(\.node))
         guard found.count(where: { !gone.contains($0.node) }) >= least else { return [] }
         candidates.remove(gone)
@@ -194,9 +178,9 @@ actor CandidateSearch {
     /// A quorum has answered. The word of it may come late, when all are known.
     private func begin(with first: [Announcement]) {
         let off = context.clock.off
-        candidates.meet(first.filter { off[$0.node] == nil && context.mayUpload(to: $0.node) })
+        candidates.meet(first.filter { off[$0.node] == nil && target.admits($0.node) })
         // Chunks get as many copies as there are candidates when they set out.
-        if found.count >= context.settings.places { enough.fulfil(.success(())) }
+        if found.count >= target.settings.places { enough.fulfil(.success(())) }
     }
 
     private func look(at store: NodeID) async throws {
@@ -208,7 +192,7 @@ actor CandidateSearch {
     private func look(within patience: Duration?) async throws {
         let askedAt = context.time.uptime
         lastLook = askedAt
-        if let store = context.destinationStore { return try await look(at: store) }
+        if let store = target.store { return try await look(at: store.id) }
         let discovery = Discovery(context, patience: patience)
         let answers = try await discovery.candidates(
             expecting: patience == nil ? discovery.expected() : [], doubting: doubted.union(candidates.avoided)
@@ -223,51 +207,14 @@ actor CandidateSearch {
         let off = context.clock.off
         answered = answers
         let all = answers.filter { off[$0.node] == nil }
-        let permitted = all.filter { context.mayUpload(to: $0.node) }
+        let permitted = all.filter { target.admits($0.node) }
         try await Greeting(context).greet(permitted)
-        candidates.update(with: permitted, needed: context.settings.places)
+        candidates.update(with: permitted, needed: target.settings.places)
         full = permitted.filter { !$0.takesChunks && $0.notice == nil }
         context.attendance.space.note(permitted, askedAt: askedAt)
         let seen = all.filter(\.takesChunks).map { $0.known(at: context.time.now) }
         if !seen.isEmpty { try await context.catalog.saw(seen) }
         // Whoever is given chunks now must not be given up for a silence that is over.
         try await RollCall(context).note(answered: Set(all.map(\.node)))
-    }
-}
-
-extension TooFewHolders: ExplainedError {
-    package var failure: Failure {
-        Failure(
-            .failed,
-            "erasure coding needs \(Wording.count(needed, "holder")) with free space, but only \(found) "
-                + "answered; nothing was stored",
-            hint: "try again when more holders are online, or require fewer pieces in `[owner] pieces`")
-    }
-}
-
-extension NoHolders: PeerError {
-    package func explain(naming name: (NodeID) -> String?) -> Failure {
-        let away = Self.names(of: offline, name)
-        if draining.isEmpty, outOfSync.isEmpty {
-            let who = away.isEmpty ? "" : " (offline: \(away.sorted().joined(separator: ", ")))"
-            return Failure(
-                .partly, "no holder is online to accept data\(who); nothing was stored",
-                hint: "start another node in this network, or check `quloud status` there, then try again"
-                    + (away.isEmpty ? "; to back up to a disk, run `quloud stores add NAME FOLDER`" : ""))
-        }
-        var reasons: [String] = []
-        var hints: [String] = []
-        if !draining.isEmpty {
-            reasons.append("\(Wording.subject(Self.names(of: draining, name))) asking for data to be moved away")
-        }
-        if !outOfSync.isEmpty {
-            reasons.append("\(Wording.subject(Self.names(of: outOfSync, name))) out of sync with this machine's clock")
-            hints.append("correct the wrong clock with `timedatectl set-ntp true`")
-        }
-        if !away.isEmpty { reasons.append("\(Wording.subject(away)) offline") }
-        hints.append("start or invite another member")
-        return Failure(
-            .partly, "no holder can accept data (\(reasons.joined(separator: "; "))); nothing was stored",
-            hint: "\(hints.joined(separator: ", or ")), then try again")
     }
 }

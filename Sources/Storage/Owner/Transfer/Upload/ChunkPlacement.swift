@@ -46,7 +46,7 @@ package struct ChunkPlacement: Sendable {
     private var calledOutIn: Int?
     private var start: Duration
     private var lastStep: Duration
-    private var lastReceipt: Duration
+    private(set) var lastReceipt: Duration
     /// Nodes that must not count: they hold it already, or lost it just now.
     private let excluded: Set<NodeID>
     private let policy: PlacementPolicy

@@ -7,13 +7,12 @@ package struct OwnerMailbox: Sendable {
     package let keys: SealedBox.KeyPair
     package var id: MailboxID { record.id }
 
-    /// Makes a mailbox, remembers it in the catalog and opens it on the fabric.
+    /// Makes a mailbox, and remembers it in the catalog.
     package static func fresh(_ context: OwnerContext) async throws -> OwnerMailbox {
         let number = context.entropy.uint64()
         let keys = try context.keys.mailbox(number: number)
         let record = MailboxRecord(id: MailboxID(keys.publicKey), number: number, createdAt: context.time.now)
         try await context.catalog.add(record)
-        try await context.fabric.open(record.id)
         return OwnerMailbox(record: record, keys: keys)
     }
 }

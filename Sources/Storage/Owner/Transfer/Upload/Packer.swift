@@ -7,9 +7,9 @@ struct Packer<Item: Sendable>: Sendable {
     private var share = (bytes: 0, requests: 0.0)
     private var memory = 0
     private var openedAt: Duration = .zero
-    private let memoryMax: Int
+    /// Of one instalment. Several must fit in the run's window, or the line idles.
+    var memoryMax: Int
 
-    /// - Parameter memoryMax: of one instalment. Several must fit in the run's memory, or the line idles.
     init(memoryMax: Int) { self.memoryMax = memoryMax }
 
     /// - Parameter spread: over how many holders it and its like are divided: 1 for a whole chunk.

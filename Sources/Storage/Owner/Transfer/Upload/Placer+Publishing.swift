@@ -6,13 +6,13 @@ extension Placer {
     /// What a holder is asked to take at once: less on a slow line, so that receipts keep coming.
     var instalmentBytes: Int {
         // A short run would otherwise end with a long wait for its last instalment.
-        let most = min(context.settings.placement.instalmentBytes, max(2 << 20, packedBytes / 4))
+        let most = min(target.settings.placement.instalmentBytes, max(2 << 20, packedBytes / 4))
         return context.paces.taking.width(at: lastAsked, within: min(512 << 10, most)...most)
     }
 
     /// Closes the instalment if it is full, or if its time is up.
     func closeInstalmentIfDue() {
-        let hasWaited = packer.hasWaited(context.settings.placement.instalmentWait, now: context.time.uptime)
+        let hasWaited = packer.hasWaited(target.settings.placement.instalmentWait, now: context.time.uptime)
         if hasWaited || packer.isFull(at: instalmentBytes) { closeInstalment() }
     }
 
@@ -55,7 +55,7 @@ extension Placer {
             // Only before an instalment's first chunk, and never between the pieces of one.
             if isAtStart, order.chunk.piece?.number ?? 0 == 0 {
                 isAtStart = false
-                if route.isFull(context.settings.placement) { route = route.next(outstanding: outstanding()) }
+                if route.isFull(target.settings.placement) { route = route.next(outstanding: outstanding()) }
             }
             route.add(order.chunk)
             let holders = usable(candidates, for: order, outstanding: route.outstanding)
@@ -71,13 +71,14 @@ extension Placer {
     }
 
     func publishBytes(_ order: Order) async throws {
-        let fabric = context.fabric
+        let fabric = target.fabric
         let box = mailbox.id
-        let limits = [context.settings.up, context.limits.up].compactMap(\.self)
-        if let links = context.links {
-            links.limitUploads(in: box, to: limits)
+        if let links = target.links {
+            links.limitUploads(in: box, to: target.limits)
         } else {
-            for limit in limits { try await limit.pass(order.sealed.count) }
+            throttled += 1
+            defer { throttled -= 1 }
+            for limit in target.limits { try await limit.pass(order.sealed.count) }
         }
         do throws(FabricError) {
             try await fabric.publish(order.sealed, as: order.chunk.id, in: box)
@@ -95,7 +96,7 @@ extension Placer {
         let draws = open.map { route.draw(for: $0.node, fresh: context.entropy.unit) }
         return CandidateOrder.order(
             open, outstanding: outstanding, count: order.wanted, draws: draws,
-            site: context.settings.site, strangers: Set(open.map(\.node).filter(context.isStranger)))
+            site: target.settings.site, strangers: Set(open.map(\.node).filter(context.isStranger)))
     }
 
     /// How many tickets each node has yet to answer.
@@ -126,7 +127,7 @@ extension Placer {
             }
         }
         await settle(given)
-        try await TicketWriter(context: context, mailbox: mailbox.id).publish(calls)
+        try await TicketWriter(context: context, target: target, mailbox: mailbox.id).publish(calls)
     }
 }
 

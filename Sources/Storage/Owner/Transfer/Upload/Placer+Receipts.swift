@@ -5,7 +5,7 @@ import QuloudCrypto
 extension Placer {
     /// Receives and counts until all is settled.
     func collect() async throws {
-        let fabric = context.fabric
+        let fabric = target.fabric
         let box = mailbox.id
         while !(closed && queued == 0) {
             try Task.checkCancellation()
@@ -45,7 +45,7 @@ extension Placer {
         await settle(done)
         for delivery in others { try await takeRefusal(delivery.payload) }
         // A delivery that could not be confirmed comes again, and its receipts are known then.
-        try? await context.fabric.settle(deliveries, .done)
+        try? await target.fabric.settle(deliveries, .done)
     }
 
     func accept(_ signed: SignedReceipt, into accepted: inout [AcceptedReplica], done: inout [ChunkID]) {
@@ -66,6 +66,7 @@ extension Placer {
         // Only what brings the run forward: a node that vouches again and again must not keep it from giving up.
         if step == .counted || step == .completed {
             quiet.end(now: now)
+            idle = .zero
             confirming.insert(receipt.node)
             if let family { families[family]?.noteHolder(receipt.node) }
         }

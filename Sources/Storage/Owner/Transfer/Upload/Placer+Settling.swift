@@ -8,8 +8,8 @@ extension Placer {
         guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
         withdrawTickets(from: await search.dropGone())
-        if context.disruptions != disruptions { try await repeatCalls(now: now) }
-        if context.links?.isUploading == true { quiet.end(now: now) }
+        if disruptionCount != disruptions { try await repeatCalls(now: now) }
+        if target.links?.isUploading == true { quiet.end(now: now) }
         withdrawTickets(from: try await search.replaceRetired())
         let candidates = await search.found
         var outstanding = outstanding()
@@ -41,7 +41,7 @@ extension Placer {
     /// The broker was away and may have lost tickets, or a link broke before its holder had fetched the chunks. That it
     /// took long says nothing of the nodes.
     private func repeatCalls(now: Duration) async throws {
-        disruptions = context.disruptions
+        disruptions = disruptionCount
         quiet.brokerReturned(now: now)
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
         for id in flights.filter(\.value.isPublished).keys {
@@ -64,10 +64,10 @@ extension Placer {
 
     /// Counted from the run's last receipt, so that a holder that is gone for good is waited for only once.
     private func awaitsReturn(_ flight: Flight) -> Bool {
-        let patience = context.settings.placement.returnPatience
+        let patience = target.settings.placement.returnPatience
         guard patience > .zero, !confirming.isDisjoint(with: flight.placement.asked) else { return false }
         let isStranded = needsAll && flight.placement.holders.isEmpty && flight.order.chunk.piece == nil
-        return context.time.uptime - quiet.since < (isStranded ? context.settings.brokerPatience : patience)
+        return context.time.uptime - quiet.since < (isStranded ? target.settings.brokerPatience : patience)
     }
 
     /// Before anything is asked for again, the broker gets back what it forgot. The tickets follow some chunks at a time.
@@ -90,7 +90,7 @@ extension Placer {
 
     private func restoreBytes(of flight: Flight) async throws {
         let id = flight.order.chunk.id
-        let has = (try? await context.fabric.has(id, in: mailbox.id)) ?? false
+        let has = (try? await target.fabric.has(id, in: mailbox.id)) ?? false
         // Called again and again, and nobody could use it: perhaps what the broker has is not what was published.
         let isDoubtful = flight.placement.holders.isEmpty && flight.placement.round > 2
         guard !has || isDoubtful else { return }
@@ -99,7 +99,7 @@ extension Placer {
     }
 
     /// What nodes were asked to take was not there: that it took long says nothing of their links.
-    private func forgetPassages(of id: ChunkID) {
+    func forgetPassages(of id: ChunkID) {
         for (node, passage) in flights[id]?.passages ?? [:] { context.paces.taking.forget(passage, at: node) }
         flights[id]?.passages = [:]
     }
@@ -110,6 +110,7 @@ extension Placer {
         for id in ids {
             forgetPassages(of: id)
             guard let flight = flights.removeValue(forKey: id) else { continue }
+            measure(flight)
             let placed = flight.placement.holders.count
             if placed < flight.order.wanted, flight.placement.wasAsked {
                 incomplete[id] = Incomplete(
@@ -122,7 +123,7 @@ extension Placer {
             gate.leave(charge(flight.order))
             conclude(flight.order.chunk, lacking: flight.order.wanted - placed)
         }
-        if !freed.isEmpty { await context.fabric.free(freed, in: mailbox.id) }
+        if !freed.isEmpty { await target.fabric.free(freed, in: mailbox.id) }
     }
 
     /// On how many nodes a chunk ended up.
@@ -152,9 +153,9 @@ extension Placer {
         } else {
             summary.failed += 1
         }
-        let fewest = context.settings.places - (outcome.wanted - outcome.nodes)
+        let fewest = target.settings.places - (outcome.wanted - outcome.nodes)
         summary.fewest = min(summary.fewest ?? fewest, fewest)
-        if placing.remove(chunk) != nil { concluded(chunk, isThere) }
+        concluded(chunk, isThere)
     }
 
     /// Tells nodes that stored more than was wanted that they may drop it.
@@ -174,9 +175,7 @@ extension Placer {
             try await NodeRequests(context).commit(own, winners: winners, of: mailbox.id, at: node)
         }
     }
-}
 
-extension OwnerContext {
     /// Rises whenever tickets that are out may have become useless.
-    var disruptions: Int { broker.mended + (links?.interruptions ?? 0) }
+    var disruptionCount: Int { target.isPeers ? context.broker.mended + (target.links?.interruptions ?? 0) : 0 }
 }

@@ -3,17 +3,17 @@ import QuloudCrypto
 
 /// Places sealed chunks on distinct holders: journals them, publishes bytes and tickets, and counts valid receipts until
 /// each has its quorum. `ChunkPlacement` decides; this carries out. The broker may forget anything at any time.
-package actor Placer {
-    package struct Order: Sendable {
-        package let sealed: [UInt8]
-        package let chunk: CatalogChunk
+actor Placer {
+    struct Order: Sendable {
+        let sealed: [UInt8]
+        let chunk: CatalogChunk
         /// Journalled before the chunk is published; `nil` when it is in the catalog already.
-        package let news: PreparedChunk?
+        let news: PreparedChunk?
         /// Replicas to add.
-        package let wanted: Int
-        package let excluded: Set<NodeID>
+        let wanted: Int
+        let excluded: Set<NodeID>
         /// As in `StoreRequest`.
-        package var group = StoreRequest.noGroup
+        var group = StoreRequest.noGroup
     }
 
     /// A class: all flights are looked at for each new one, and to copy them would cost more than a small chunk does.
@@ -23,13 +23,18 @@ package actor Placer {
         let retrievalKey: Point
         let rule: ReceiptRule
         var placement: ChunkPlacement
+        /// Through the whole target.
+        let passage: LinkPace.Passage
         var isPublished = false
         /// To the nodes that were asked.
         var passages: [NodeID: LinkPace.Passage] = [:]
 
-        init(order: Order, claim: ClaimKeys, retrievalKey: Point, rule: ReceiptRule, placement: ChunkPlacement) {
+        init(
+            order: Order, claim: ClaimKeys, retrievalKey: Point, rule: ReceiptRule, placement: ChunkPlacement,
+            passage: LinkPace.Passage
+        ) {
             (self.order, self.claim, self.retrievalKey) = (order, claim, retrievalKey)
-            (self.rule, self.placement) = (rule, placement)
+            (self.rule, self.placement, self.passage) = (rule, placement, passage)
         }
     }
 
@@ -39,11 +44,12 @@ package actor Placer {
     static let batch = 64
 
     let context: OwnerContext
+    nonisolated let target: UploadTarget
     let mailbox: OwnerMailbox
     let confirmed: @Sendable (_ replicas: Int) -> Void
     let concluded: @Sendable (ChunkID, _ isThere: Bool) -> Void
     let gate: ByteGate
-    private let memoryMax: Int
+    let memoryMax: Int
     let search: CandidateSearch
     private let arrivals = WorkQueue<Order>()
     var packer: Packer<Order>
@@ -56,19 +62,17 @@ package actor Placer {
     var reception: Reception
     /// The holders of the last instalment.
     var lastAsked: Set<NodeID> = []
-    /// Chunks from the moment an order was taken until they are settled.
-    var placing: Set<ChunkID> = []
     var flights: [ChunkID: Flight] = [:]
     /// Chunks whose pieces are being placed, or were left with too few of them.
     var families: [ChunkID: PieceFamily] = [:]
     var queued = 0
     var closed = false
     /// The run goes on elsewhere, and must not wait for this one.
-    private var hasFailed = false
+    private(set) var hasFailed = false
     var quiet = QuietTime()
     var lastTick: Duration = .zero
-    /// `OwnerContext.disruptions`, as far as they were seen to.
-    var disruptions: Int
+    /// `disruptionCount`, as far as it was seen to.
+    var disruptions = 0
     /// Holders that have confirmed a chunk in this run.
     var confirming: Set<NodeID> = []
     struct Incomplete {
@@ -85,50 +89,45 @@ package actor Placer {
     var summary = PlacementSummary()
     /// Holders that had no space for a chunk of this run.
     var refusing: Set<NodeID> = []
-    /// The run is worth nothing unless every chunk is stored somewhere, as a backup is and a repair is not.
     let needsAll: Bool
     var isOutOfSpace: Bool { needsAll && summary.failed > 0 && !refusing.isEmpty }
+    /// What the target has carried in this run.
+    var pace = LinkPace()
+    /// The bytes that may be under way, once the pace is known.
+    nonisolated let window: Latest<Int>
+    /// For how long the target has had work, and has made no progress.
+    var idle = Duration.zero
+    /// Chunks that wait for a rate limit.
+    var throttled = 0
+    private var hasRested = false
 
     /// - Parameters:
-    ///   - needsLittle: only small chunks come, for which there is always some room.
-    ///   - least: how many holders there have to be for it to be worth anything.
     ///   - confirmed: told of each batch of replicas whose receipts are on record.
     ///   - concluded: told of each chunk once it is on as many nodes as are wanted, or as can be had.
-    package init(
-        _ context: OwnerContext, mailbox: OwnerMailbox, memoryMax: Int, needsLittle: Bool = false, least: Int = 1,
-        needsAll: Bool = false,
-        confirmed: @escaping @Sendable (_ replicas: Int) -> Void = { _ in },
+    init(
+        _ context: OwnerContext, to target: UploadTarget, for purpose: UploadPurpose, mailbox: OwnerMailbox,
+        memoryMax: Int, confirmed: @escaping @Sendable (_ replicas: Int) -> Void = { _ in },
         concluded: @escaping @Sendable (ChunkID, _ isThere: Bool) -> Void = { _, _ in }
     ) {
         self.context = context
+        self.target = target
         self.mailbox = mailbox
         self.confirmed = confirmed
         self.concluded = concluded
         self.memoryMax = memoryMax
-        self.needsAll = needsAll
-        search = CandidateSearch(context, needsLittle: needsLittle, least: least, triesFull: needsAll)
-        gate = ByteGate(capacity: memoryMax)
+        needsAll = purpose != .repair
+        search = CandidateSearch(context, in: target, for: purpose)
+        window = Latest(memoryMax)
+        gate = ByteGate(capacity: LinkPace().uploadWindow(within: memoryMax))
+        packer = Packer(memoryMax: LinkPace().uploadWindow(within: memoryMax) / LinkPace.instalmentsUnderWay)
         reception = Reception(context)
-        packer = Packer(memoryMax: memoryMax / 3)
-        disruptions = context.disruptions
     }
 
-    /// Takes an order when there is room for its bytes. What became of it is in the catalog, and summed up at the end.
-    /// False: the chunk is being placed already, and is not placed twice.
-    @discardableResult
-    package func place(_ order: Order) async throws -> Bool {
-        guard placing.insert(order.chunk.id).inserted else { return false }
-        try await take(order)
-        return true
-    }
-
-    /// The same for the pieces of a chunk, which come to different nodes.
-    func place(_ orders: [Order], of missing: MissingPieces) async throws -> Bool {
-        let whole = missing.whole
-        guard !orders.isEmpty, placing.insert(whole.id).inserted else { return false }
-        families[whole.id] = PieceFamily(of: missing, orders)
+    /// Takes orders when there is room for their bytes. What became of them is in the catalog, and summed up at the end.
+    /// - Parameter missing: the chunk that they are pieces of. They come to different nodes.
+    func place(_ orders: [Order], of missing: MissingPieces?) async throws {
+        if let missing, !hasFailed { families[missing.whole.id] = PieceFamily(of: missing, orders) }
         for order in orders { try await take(order) }
-        return true
     }
 
     private func take(_ order: Order) async throws {
@@ -141,44 +140,40 @@ package actor Placer {
     /// Small chunks pay for more than their bytes: each flight has a key, a place in the quorum's count and tickets under way.
     func charge(_ order: Order) -> Int { max(order.sealed.count, memoryMax / 4096) }
 
-    /// Holders that announced themselves, whether they have room or not.
-    package var holders: Int { get async { await search.holders } }
-
-    /// Returns once every order so far is settled, with what has come of them. None may be placed meanwhile.
-    func flush() async throws -> PlacementSummary {
+    /// Returns once every order so far is settled. None may be placed meanwhile.
+    func flush() async throws {
         while queued > 0, !hasFailed {
             closeInstalment()
             try await context.time.sleep(for: .milliseconds(20))
         }
+        guard !hasFailed else { return }
         try await stopIfOutOfSpace()
         await dropSurplus()
         // They would grow for as long as a holder is away.
         incomplete = [:]
         families = [:]
         surplus = [:]
-        return summary
     }
 
     /// Goes on after `flush`, with the holders that are there by now.
-    func resume() async throws {
-        try await search.refresh()
-        quiet.end(now: context.time.uptime)
-    }
+    func resume() { hasRested = true }
 
     /// After `run` has thrown: drops all further orders.
     func drop() {
         hasFailed = true
+        flights = [:]
+        window.set(memoryMax)
         gate.resize(to: .max / 2)
     }
 
     /// No more orders: `run` returns when the last is settled.
-    package func close() {
+    func close() {
         closed = true
         arrivals.close()
     }
 
     /// Works until closed and done. Throws when the catalog or the broker fails for good, or nobody takes chunks.
-    package func run() async throws -> PlacementSummary {
+    func run() async throws -> PlacementSummary {
         do {
             return try await placeAll()
         } catch {
@@ -190,7 +185,8 @@ package actor Placer {
     /// Clears the broker of a run that failed or was cancelled, so that holders do not take what nobody waits for. A broker
     /// that does not answer must not hold up the end.
     private func abandon() async {
-        let (fabric, time, box) = (context.fabric, context.time, mailbox.id)
+        for id in flights.keys { forgetPassages(of: id) }
+        let (fabric, time, box) = (target.fabric, context.time, mailbox.id)
         await Task {
             _ = try? await time.limit(.seconds(3)) {
                 try await withoutAwaitingCancellation { await fabric.close(box) }
@@ -199,6 +195,8 @@ package actor Placer {
     }
 
     private func placeAll() async throws -> PlacementSummary {
+        disruptions = disruptionCount
+        try await target.fabric.open(mailbox.id)
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.search.run() }
             group.addTask { try await self.pack() }
@@ -209,7 +207,7 @@ package actor Placer {
             for try await _ in group {}
         }
         await dropSurplus()
-        await context.fabric.close(mailbox.id)
+        await target.fabric.close(mailbox.id)
         return summary
     }
 
@@ -219,8 +217,13 @@ package actor Placer {
         while true {
             let orders = await arrivals.take(Self.batch)
             guard !orders.isEmpty else { break }
+            if hasRested {
+                hasRested = false
+                try await search.refresh()
+                quiet.end(now: context.time.uptime)
+            }
             // Whoever answered first may be just those that are not to take it, or too few for the snapshot list.
-            let needsMore = orders.contains { !$0.excluded.isEmpty || $0.wanted > context.settings.places }
+            let needsMore = orders.contains { !$0.excluded.isEmpty || $0.wanted > target.settings.places }
             let candidates =
                 needsMore ? try await search.all(for: orders.map { ($0.wanted, $0.excluded) }) : await search.found
 
@@ -251,7 +254,7 @@ package actor Placer {
     /// While there is enough to do, a transaction for each chunk would cost more than the wait.
     func gather(after count: Int) async throws {
         guard flights.count >= Self.many, count < Self.batch else { return }
-        try await context.time.sleep(for: context.settings.placement.gather)
+        try await context.time.sleep(for: target.settings.placement.gather)
     }
 
     private func takeOff(_ order: Order, _ candidates: [Candidates.Holder]) async throws {
@@ -261,7 +264,7 @@ package actor Placer {
         let available = max(0, candidates.count { !order.excluded.contains($0.node) } - ahead)
         let placement = ChunkPlacement(
             target: min(order.wanted, available), most: order.wanted, excluded: order.excluded,
-            policy: context.settings.placement, now: context.time.uptime)
+            policy: target.settings.placement, now: context.time.uptime)
         let claim = try await context.vaults.ownership(of: order.chunk.epoch).keys(of: order.chunk.id)
         let retrievalKey = try vault.retrievalKeys(of: order.chunk.id).publicPoint
         let rule = ReceiptRule(
@@ -269,6 +272,16 @@ package actor Placer {
                 retrievalKey: retrievalKey, ownershipKey: claim.publicPoint, mailbox: mailbox.id),
             size: order.sealed.count)
         flights[order.chunk.id] = Flight(
-            order: order, claim: claim, retrievalKey: retrievalKey, rule: rule, placement: placement)
+            order: order, claim: claim, retrievalKey: retrievalKey, rule: rule, placement: placement,
+            passage: pace.begin(charge(order), now: context.time.uptime))
+    }
+}
+
+extension Placer.Order {
+    /// For whole copies of a chunk, however it lies otherwise.
+    init(whole chunk: CatalogChunk, _ sealed: [UInt8], news: PreparedChunk? = nil, copies: Int = 1) {
+        var whole = chunk
+        (whole.quorum, whole.pieces) = (copies, nil)
+        self.init(sealed: sealed, chunk: whole, news: news, wanted: copies, excluded: [])
     }
 }

@@ -18,18 +18,18 @@ package final class SealingStage: Sendable {
     /// What is sealed for, unless something else is said.
     package let vault: VaultKeys
     private let context: OwnerContext
-    private let destinations: Destinations
+    private let run: UploadRun
     private let progress: ProgressMeter<BackupProgress>
     private let gate: ByteGate
     private let jobs = WorkQueue<Job>()
     private let recent = Mutex(RecentChunks())
 
     init(
-        _ context: OwnerContext, vault: VaultKeys, destinations: Destinations, progress: ProgressMeter<BackupProgress>
+        _ context: OwnerContext, vault: VaultKeys, run: UploadRun, progress: ProgressMeter<BackupProgress>
     ) {
         self.vault = vault
         self.context = context
-        self.destinations = destinations
+        self.run = run
         self.progress = progress
         gate = ByteGate(capacity: Self.share(of: context.settings.memoryMax))
     }
@@ -43,6 +43,8 @@ package final class SealingStage: Sendable {
         _ plaintext: ArraySlice<UInt8>, source: [SourcePart], purpose: ChunkPurpose, in other: VaultKeys? = nil,
         into slot: ChunkSlot = ChunkSlot()
     ) async throws -> ChunkSlot {
+        // On a slow line, a long queue would only delay the end of a slice.
+        gate.resize(to: min(Self.share(of: context.settings.memoryMax), run.window / 3))
         try await gate.enter(plaintext.count)
         jobs.put(Job(plaintext: plaintext, source: source, purpose: purpose, vault: other ?? vault, slot: slot))
         return slot
@@ -89,7 +91,7 @@ package final class SealingStage: Sendable {
         if let first {
             let place = try await first.value()
             progress.update { $0.knownChunks += 1 }
-            if !destinations.joins(place.ref.id, bytes: job.content) { secure(job) }
+            if !run.joins(place.ref.id, bytes: job.content) { secure(job) }
             job.slot.fulfil(.success(place))
             return
         }
@@ -110,7 +112,7 @@ package final class SealingStage: Sendable {
     /// Being placed counts: its receipts are on their way, and what does not come is reported at the end.
     private func isStored(_ chunk: CatalogChunk, for job: Job) async throws -> Bool {
         // One with a replica may be on its way to the others.
-        if destinations.joins(chunk.id, bytes: job.content) { return true }
+        if run.joins(chunk.id, bytes: job.content) { return true }
         guard try await context.areWithinReach([chunk]) else { return false }
         secure(job)
         return true
@@ -170,13 +172,19 @@ package final class SealingStage: Sendable {
     private func place(
         _ chunk: CatalogChunk, _ sealed: [UInt8], _ source: [SourcePart]
     ) async throws -> (isNew: Bool, pieces: PieceList?) {
+        let content = chunk.purpose == .data ? chunk.plainSize : 0
+        let whole = PreparedChunk(chunk: chunk, source: source)
         guard let missing = try await MissingPieces(chunk, in: context.catalog) else {
-            return (try await destinations.place(sealed, as: PreparedChunk(chunk: chunk, source: source)), nil)
+            let copies = chunk.quorum - run.replicasInStores
+            let peers = copies > 0 ? [Placer.Order(whole: chunk, sealed, news: whole, copies: copies)] : nil
+            let stores = Placer.Order(whole: chunk, sealed, news: whole)
+            return (try await run.upload(chunk.id, content: content, stores: stores, peers: peers), nil)
         }
         let (orders, pieces) = missing.orders(
             from: sealed, proofs: try await context.vaults.ownership(of: chunk.epoch).proofs, source: source,
             excluded: Set(missing.replicas.filter(\.state.counts).map(\.node)))
-        let news = orders.first?.news ?? PreparedChunk(chunk: chunk, source: source)
-        return (try await destinations.place(sealed, as: news, pieces: (orders, missing)), pieces)
+        let stores = Placer.Order(whole: chunk, sealed, news: orders.first?.news ?? whole)
+        let isNew = try await run.upload(chunk.id, content: content, stores: stores, peers: orders, family: missing)
+        return (isNew, pieces)
     }
 }

@@ -15,6 +15,7 @@ struct TicketWriter: Sendable {
     }
 
     let context: OwnerContext
+    let target: UploadTarget
     let mailbox: MailboxID
 
     func publish(_ calls: [Call]) async throws {
@@ -31,9 +32,9 @@ struct TicketWriter: Sendable {
             }
         }
         for (_, own) in shared.sorted(by: { $0.key < $1.key }) {
-            tickets += try Self.instalments(of: own, bytesMax: context.settings.placement.instalmentBytes).map(ticket)
+            tickets += try Self.instalments(of: own, bytesMax: target.settings.placement.instalmentBytes).map(ticket)
         }
-        try await context.fabric.publish(tickets)
+        try await target.fabric.publish(tickets)
     }
 
     /// An instalment ends with the chunk that brings it to `bytesMax`.
@@ -70,7 +71,7 @@ struct TicketWriter: Sendable {
         let excluded = node.map(context.isStranger) == true ? [] : order.excluded
         return StoreRequest(
             chunk: order.chunk.id, node: node, size: order.sealed.count, slot: call.slot,
-            lease: context.settings.lease, guardFor: context.settings.guardFor, retrievalKey: call.retrievalKey,
+            lease: target.settings.lease, guardFor: target.settings.guardFor, retrievalKey: call.retrievalKey,
             ownershipKey: call.claim.publicPoint, mailbox: mailbox, group: order.group,
             excluded: Array(excluded.sorted().prefix(Limits.excludedMax)), issued: now,
             expires: now.advanced(by: .seconds(900)))

@@ -2,7 +2,7 @@ import QuloudCore
 import Synchronization
 
 /// The chunks of a run that some destination is still placing. A chunk has failed only if none of them took it.
-final class PlacingLedger: Sendable {
+final class UploadLedger: Sendable {
     private struct Entry {
         var open: Set<Int>
         /// Of the content that waits for it.
@@ -17,9 +17,9 @@ final class PlacingLedger: Sendable {
     }
 
     private let state = Mutex(State())
-    private let secured: @Sendable (_ bytes: Int) -> Void
+    private let concluded: @Sendable (_ securedBytes: Int) -> Void
 
-    init(secured: @escaping @Sendable (_ bytes: Int) -> Void) { self.secured = secured }
+    init(concluded: @escaping @Sendable (_ securedBytes: Int) -> Void) { self.concluded = concluded }
 
     var isEmpty: Bool { state.withLock(\.entries.isEmpty) }
     var failed: Int { state.withLock(\.failed) }
@@ -48,17 +48,26 @@ final class PlacingLedger: Sendable {
     }
 
     func conclude(_ chunk: ChunkID, at destination: Int, isThere: Bool) {
-        let bytes = state.withLock { state -> Int in
-            guard var entry = state.entries.removeValue(forKey: chunk) else { return 0 }
+        let bytes = state.withLock { state -> Int? in
+            guard var entry = state.entries.removeValue(forKey: chunk) else { return nil }
             if entry.open.remove(destination) != nil, isThere { entry.isThere = true }
             guard entry.open.isEmpty else {
                 state.entries[chunk] = entry
-                return 0
+                return nil
             }
             if !entry.isThere { state.failed += 1 }
             return entry.isThere ? entry.bytes : 0
         }
-        if bytes > 0 { secured(bytes) }
+        if let bytes { concluded(bytes) }
+    }
+
+    /// Whether every chunk that waits for a destination is stored already, or on its way to one of the `others`.
+    func canSpare(_ destination: Int, for others: Set<Int>) -> Bool {
+        state.withLock { state in
+            state.entries.values.allSatisfy {
+                !$0.open.contains(destination) || $0.isThere || !$0.open.isDisjoint(with: others)
+            }
+        }
     }
 
     /// A destination has failed for good. Returns how many have.

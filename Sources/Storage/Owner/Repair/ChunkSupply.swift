@@ -1,0 +1,76 @@
+import QuloudCore
+import QuloudZstd
+
+/// Gets the bytes of chunks that are to be uploaded again: from the unchanged files, or else from a replica.
+struct ChunkSupply: Sendable {
+    let resealer: SourceResealer
+    /// What was downloaded.
+    private(set) var fetchedBytes: Int64 = 0
+    private let context: OwnerContext
+    private let fetcher: ChunkFetcher
+    private let observer: Observer
+
+    init(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) {
+        self.context = context
+        self.observer = observer
+        resealer = SourceResealer(context, tree: tree)
+        fetcher = ChunkFetcher(context)
+    }
+
+    /// Nil if nothing within reach has it.
+    func forStore(_ chunk: CatalogChunk) async throws -> [UInt8]? {
+        if let remade = try await resealer.sealed(chunk) { return remade }
+        let hasSource = context.stores.attached.contains { $0.store.role == nil }
+        guard try await context.areWithinReach([chunk]) || hasSource else { return nil }
+        do {
+            return try await fetcher.sealed(chunk.handle).bytes
+        } catch  where error is ChunkUnavailable || error is FabricError {
+            try Task.checkCancellation()
+            return nil
+        }
+    }
+
+    /// Nil if it cannot be had. That is reported as a loss, unless an own store may have it.
+    mutating func forPeers(_ chunk: CatalogChunk) async throws -> [UInt8]? {
+        if let place = chunk.piece { return try await piece(chunk, place) }
+        let remade = try await resealer.remade(chunk)
+        if case .same(let sealed) = remade { return sealed }
+        do {
+            let fetched = try await fetcher.sealed(chunk.handle).bytes
+            fetchedBytes += Int64(fetched.count)
+            return fetched
+        } catch is ChunkUnavailable {
+            if chunk.storeCopies == 0 { observer(.note(Self.loss(of: chunk, remade))) }
+            return nil
+        }
+    }
+
+    /// From a holder that has it, or worked out from the others.
+    private mutating func piece(_ chunk: CatalogChunk, _ place: PiecePlace) async throws -> [UInt8]? {
+        if let copy = try? await fetcher.piece(chunk, .known) {
+            fetchedBytes += Int64(copy.count)
+            return copy
+        }
+        guard let whole = try await context.catalog.chunks([place.chunk])[place.chunk],
+            let cutter = PieceCutter(whole), let sealed = try await forPeers(whole)
+        else { return nil }
+        let proofs = try await context.vaults.ownership(of: whole.epoch).proofs
+        return cutter.cut(sealed, into: [place.number], proofs: proofs).first?.bytes
+    }
+
+    private static func loss(of chunk: CatalogChunk, _ remade: SourceResealer.Remade) -> Note {
+        guard case .differs(let path, let library) = remade else {
+            return Note(
+                .chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be repaired: no replica is left")
+        }
+        return Note(
+            .chunkUnhealed, subject: String(decoding: path, as: UTF8.self),
+            "cannot be repaired from this file: it was compressed with zstd \(text(library)), and zstd "
+                + "\(text(Zstd.version)) gives different output; earlier snapshots have lost this content, and the "
+                + "next backup uploads it again")
+    }
+
+    private static func text(_ library: UInt32) -> String {
+        "\(library / 10_000).\(library / 100 % 100).\(library % 100)"
+    }
+}

@@ -1,0 +1,224 @@
+import QuloudCore
+
+/// Drives one upload: a backup, a repair, the filling of a store, or an export. The caller says what is missing where,
+/// and one `Placer` for each target uploads it.
+///
+/// A target is in one of three states. While it is *working*, it sets the pace: a chunk is taken only when every
+/// working target has room for it. It has *finished* once the run is closed and its last chunk is settled. It is *left
+/// out* after an error of its own, or when `StallRule` finds that it makes no progress. The run then goes on without
+/// it, and a later repair gives it what it has missed. The run fails when its last target is left out.
+final class UploadRun: Sendable {
+    private let context: OwnerContext
+    private let purpose: UploadPurpose
+    private let placers: [Placer]
+    private let ledger: UploadLedger
+    private let delaysOthers: Bool
+    private let peerFailure = Latest<(any Error)?>(nil)
+    /// How many replicas of the replication factor own stores take.
+    let replicasInStores: Int
+
+    /// - Parameters:
+    ///   - memoryMax: of the sealed chunks under way.
+    ///   - delaysOthers: work for other destinations waits for the end of this run.
+    ///   - confirmed: told of each batch of replicas whose receipts are on record.
+    ///   - concluded: told of each chunk that no target works on any more, with the content that it has secured.
+    init(
+        _ context: OwnerContext, to targets: [UploadTarget], for purpose: UploadPurpose, memoryMax: Int,
+        delaysOthers: Bool = false, confirmed: @escaping @Sendable (_ replicas: Int, UploadTarget) -> Void,
+        concluded: @escaping @Sendable (_ securedBytes: Int) -> Void = { _ in }
+    ) async throws {
+        guard !targets.isEmpty else { throw Failure.noStore(context.stores) }
+        let ledger = UploadLedger(concluded: concluded)
+        var placers: [Placer] = []
+        for (number, target) in targets.enumerated() {
+            let mailbox = try await OwnerMailbox.fresh(context)
+            let placer = Placer(context, to: target, for: purpose, mailbox: mailbox, memoryMax: memoryMax) {
+                confirmed($0, target)
+            } concluded: { chunk, isThere in
+                ledger.conclude(chunk, at: number, isThere: isThere)
+            }
+            placers.append(placer)
+        }
+        self.context = context
+        self.purpose = purpose
+        self.placers = placers
+        self.ledger = ledger
+        self.delaysOthers = delaysOthers
+        replicasInStores = targets.count { !$0.isPeers && $0.countsTowardsQuorum }
+    }
+
+    // MARK: Feeding
+
+    /// Takes a chunk when the targets that lack it have room. False if it is being uploaded already.
+    /// - Parameters:
+    ///   - content: the bytes of files that it secures.
+    ///   - stores: what each own store gets.
+    ///   - peers: what the peers get: the whole chunk, or the pieces that `family` lacks.
+    @discardableResult
+    func upload(
+        _ chunk: ChunkID, content: Int = 0, stores: Placer.Order? = nil, peers: [Placer.Order]? = nil,
+        family: MissingPieces? = nil
+    ) async throws -> Bool {
+        let lacking = placers.indices.filter { placers[$0].target.isPeers ? peers != nil : stores != nil }
+        guard let open = ledger.begin(chunk, bytes: content, at: Set(lacking)) else { return false }
+        for number in open.sorted() {
+            let placer = placers[number]
+            if !placer.target.isPeers, let stores {
+                try await placer.place([stores], of: nil)
+            } else if let peers, !peers.isEmpty {
+                try await placer.place(peers, of: family)
+            } else {
+                // The peers have all pieces already.
+                ledger.conclude(chunk, at: number, isThere: true)
+            }
+        }
+        return true
+    }
+
+    /// True while the chunk is being uploaded: `bytes` more of content are secured with it.
+    func joins(_ chunk: ChunkID, bytes: Int) -> Bool { ledger.joins(chunk, bytes: bytes) }
+
+    /// The bytes that the slowest working target may have under way.
+    var window: Int { placers.reduce(.max) { min($0, $1.window.value) } }
+
+    /// Returns once every chunk so far is settled, with the number of those that no target took. Nothing may be
+    /// uploaded until `resume`.
+    @discardableResult
+    func flush() async throws -> Int {
+        _ = try await placers.concurrently { [placers] placer in
+            // A placer that fails here fails in `drive` too, which decides whether the run goes on.
+            do { try await placer.flush() } catch  where placers.count > 1 && Self.problem(error) != nil {}
+        }
+        // What a failed placer had is concluded a moment later.
+        while !ledger.isEmpty { try await context.time.sleep(for: .milliseconds(20)) }
+        return ledger.failed
+    }
+
+    func resume() async {
+        for placer in placers { await placer.resume() }
+    }
+
+    /// Ends a slice if one is due, and lets other work go first. True if it did: the catalog may have changed then.
+    func yields(by slices: Slices) async throws -> Bool {
+        guard slices.isDue else { return false }
+        slices.end()
+        try await flush()
+        try await slices.beginNext()
+        await resume()
+        return true
+    }
+
+    // MARK: Running
+
+    /// Ends when all that `feed` uploads is stored or given up. If either side fails, it stops the other.
+    /// The summary is of the peers, but for `failed`.
+    func run<Value: Sendable>(
+        _ feed: @escaping @Sendable () async throws -> Value
+    ) async throws -> (value: Value, summary: PlacementSummary) {
+        let fed = Latest<Value?>(nil)
+        let ofPeers = try await withThrowingTaskGroup(of: PlacementSummary?.self) { group in
+            for number in placers.indices {
+                group.addTask { try await self.context.releaseLock.uploading { try await self.drive(number) } }
+            }
+            group.addTask {
+                fed.set(try await feed())
+                for placer in self.placers { await placer.close() }
+                return nil
+            }
+            return try await group.reduce(nil) { $0 ?? $1 }
+        }
+        guard let value = fed.value else { throw CancellationError() }
+        var summary = ofPeers ?? PlacementSummary()
+        summary.partial += max(0, summary.failed - ledger.failed)
+        summary.failed = ledger.failed
+        if let error = peerFailure.value {
+            summary.peerProblem = Self.problem(error)
+            summary.fewest = replicasInStores
+        }
+        return (value, summary)
+    }
+
+    /// Runs one target until it has finished or is left out. Returns the summary of the peers.
+    private func drive(_ number: Int) async throws -> PlacementSummary? {
+        let placer = placers[number]
+        do {
+            guard let store = placer.target.store, let holder = store.attached else { return try await watched(number) }
+            if purpose == .history {
+                _ = try await holder.usingReserve { try await self.watched(number) }
+            } else if case let summary = try await watched(number), summary.replicas > 0, summary.failed == 0 {
+                context.stores.change(store.id) { $0.writeFailure = nil }
+            }
+        } catch {
+            try Task.checkCancellation()
+            let failure = try note(error, at: placer.target)
+            guard ledger.end(number) < placers.count else { throw failure }
+            await placer.drop()
+        }
+        return nil
+    }
+
+    /// Records why a target is left out, and returns that. Throws an error that is not the target's.
+    private func note(_ error: any Error, at target: UploadTarget) throws -> any Error {
+        guard let store = target.store else {
+            guard Self.problem(error) != nil else { throw error }
+            peerFailure.set(error)
+            return error
+        }
+        guard let failure = StoreWriteFailure(error, at: store.store) else { throw error }
+        context.stores.change(store.id) { $0.writeFailure = failure }
+        return failure
+    }
+
+    /// Why the peers are left out; nil for an error that ends the whole run.
+    private static func problem(_ error: any Error) -> String? {
+        switch error {
+        case is NoHolders: "no holder is online to accept data"
+        case is TooFewHolders: "too few holders are online for erasure coding"
+        case is HoldersFull: "the holders are full"
+        case let stall as UploadStalled: "no holder has confirmed any data for \(stall.length)"
+        case let error as FabricError: error.kind == .unreachable ? "the broker is unreachable" : error.description
+        default: nil
+        }
+    }
+
+    // MARK: Watching
+
+    private func watched(_ number: Int) async throws -> PlacementSummary {
+        let placer = placers[number]
+        // Peers that are the only target have the deadlines of `ChunkPlacement` and of the broker.
+        guard placers.count > 1 || !placer.target.isPeers else { return try await placer.run() }
+        return try await withThrowingTaskGroup(of: PlacementSummary.self) { group in
+            group.addTask { try await placer.run() }
+            group.addTask { try await self.watch(number) }
+            defer { group.cancelAll() }
+            guard let summary = try await group.next() else { throw CancellationError() }
+            return summary
+        }
+    }
+
+    /// Runs beside the placer, which may be stuck in a call. It counts its own pauses, so time in which this machine
+    /// slept is not held against a target.
+    private func watch(_ number: Int) async throws -> PlacementSummary {
+        let placer = placers[number]
+        while true {
+            try await context.time.sleep(for: StallRule.step)
+            let wait = await placer.noteWaiting(StallRule.step)
+            guard StallRule.isLate(wait) else { continue }
+            let isHopeless = StallRule.isOverdue(wait) && !placer.target.isPeers
+            guard await othersCanGoOn(without: number) || isHopeless else { continue }
+            await placer.noteTooSlow()
+            if placer.target.isPeers, context.broker.isAway {
+                throw FabricError(.unreachable, "the broker is unreachable")
+            }
+            throw UploadStalled(after: wait.idle)
+        }
+    }
+
+    private func othersCanGoOn(without number: Int) async -> Bool {
+        var advancing: Set<Int> = []
+        for other in placers.indices where other != number && !ledger.hasEnded(other) {
+            if await placers[other].idle < StallRule.lately { advancing.insert(other) }
+        }
+        return delaysOthers || !advancing.isEmpty && ledger.canSpare(number, for: advancing)
+    }
+}

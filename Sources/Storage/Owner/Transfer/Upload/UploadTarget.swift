@@ -1,0 +1,54 @@
+import QuloudCore
+
+/// Where one `Placer` uploads to, and on which terms: the peers together, or one own store.
+struct UploadTarget: Sendable {
+    /// Nil for the peers.
+    let store: KnownStore?
+    let fabric: any OwnerFabric
+    let links: (any DirectLinks)?
+    let settings: OwnerSettings
+    /// Empty unless the data crosses the internet line.
+    let limits: [RateLimit]
+    let admits: @Sendable (NodeID) -> Bool
+
+    /// During an export, its disk is the only peer that takes data.
+    init(peersOf context: OwnerContext) {
+        store = nil
+        fabric = context.fabric
+        links = context.links
+        settings = context.settings
+        limits = [context.settings.up, context.limits.up].compactMap(\.self)
+        admits = context.mayUpload
+    }
+
+    /// Nil if the store takes no data now.
+    init?(_ store: KnownStore, of context: OwnerContext) {
+        guard let holder = store.writable else { return nil }
+        self.store = store
+        fabric = holder.fabric
+        links = nil
+        settings = context.settings.forStore(store.store)
+        limits = store.store.site.isBucket ? [settings.up, context.limits.up].compactMap(\.self) : []
+        admits = { $0 == store.id }
+    }
+
+    /// Every destination that takes data now.
+    static func all(of context: OwnerContext) -> [UploadTarget] {
+        let stores = context.stores.writable.compactMap { UploadTarget($0, of: context) }
+        return context.settings.isAlone ? stores : stores + [UploadTarget(peersOf: context)]
+    }
+
+    var isPeers: Bool { store == nil }
+    var usesLine: Bool { !limits.isEmpty }
+    var countsTowardsQuorum: Bool { isPeers || store?.store.role == .counted }
+}
+
+/// What a run uploads, which decides how much a destination has to offer.
+enum UploadPurpose: Sendable {
+    /// The run is worth nothing unless every chunk is stored somewhere.
+    case content
+    /// The same, with only small chunks, for which there is always some space.
+    case history
+    /// Further replicas. Each one helps, even if others fail.
+    case repair
+}
