@@ -118,10 +118,16 @@ class Handler(BaseHTTPRequestHandler):
     def list(self, bucket, query, fault):
         size, after = query.get("continuation-token", f"0+& ={query.get('start-after', '')}").split("+& =")
         keys = [path.removeprefix(f"{bucket}/") for path in sorted(objects)]
-        keys = [key for key in keys if key.startswith(query.get("prefix", "")) and key > after]
+        keys = [key for key in keys if key.startswith(query.get("prefix", ""))]
+        if fault == "unordered":
+            # As rclone, which continues after the position of a key.
+            keys.reverse()
+            keys = keys[keys.index(after) + 1:] if after in keys else keys
+        else:
+            keys = [key for key in keys if key > after]
         page = [] if fault == "endless" else keys[:min(int(size), int(query["max-keys"]))]
         token = "" if fault == "tokenless" else escape(f"{3 - int(size)}+& ={page[-1] if page else after}")
-        entries = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in sorted(page, reverse=fault == "unordered"))
+        entries = "".join(f"<Contents><Key>{key}</Key></Contents>" for key in page)
         self.reply(200, f"<ListBucketResult><IsTruncated>{str(page != keys).lower()}</IsTruncated>{entries}"
                         f"<NextContinuationToken>{token}</NextContinuationToken></ListBucketResult>".encode())
 

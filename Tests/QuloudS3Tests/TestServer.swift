@@ -37,11 +37,13 @@ struct TestServer: Sendable {
     }
 
     func client(
-        _ address: String = "s3://backups/some/prefix", secret: String = secret, extra: String = "", stall: Int = 120
+        _ address: String = "s3://backups/some/prefix", secret: String = secret, extra: String = "", stall: Int = 120,
+        busyFor: Duration = .zero
     ) throws -> S3Client {
         var settings = S3Settings(
             address: try #require(BucketAddress(address)), endpoint: endpoint, region: "eu-central-1")
         settings.stallSeconds = stall
+        settings.busyFor = busyFor
         let client = S3Client(settings, time: time)
         client.use(try S3Credentials(file: Array("access_key=\(Self.keyID)\nsecret_key=\(secret)\n\(extra)".utf8)))
         return client

@@ -54,11 +54,6 @@ package struct BucketBlobStore: BlobStore {
         let names = try await client.list(after: name.map(Self.key), limit: limit) { key in
             PackID(hex: String(key.dropFirst(3))).flatMap { Self.key($0) == key ? $0 : nil }
         }
-        let sequence = (name.map { [$0] } ?? []) + names
-        guard zip(sequence, sequence.dropFirst()).allSatisfy({ $0 < $1 }) else {
-            throw BlobStoreError(
-                .absent, "\(client.settings.address) does not list its objects in order; use a general purpose bucket")
-        }
         try await requirePresent()
         return names
     }

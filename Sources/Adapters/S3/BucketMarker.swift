@@ -67,7 +67,8 @@ package struct BucketMarker: Sendable {
             guard error.kind == .tooLarge else { throw error }
         }
         throw refusal(
-            "has a \"format\" object that is damaged or from another version; check \(client.settings.terms.bucket)")
+            "has a \"format\" object that is damaged or from another version; check \(client.settings.terms.bucket)",
+            cause: .unreadable)
     }
 
     private static func howToRestore(_ id: StoreID) -> String {
@@ -83,7 +84,7 @@ package struct BucketMarker: Sendable {
         )
     }
 
-    private func refusal(_ text: String) -> BlobStoreError {
-        BlobStoreError(.absent, "\(client.settings.address) \(text)")
+    private func refusal(_ text: String, cause: BlobStoreError.Cause? = nil) -> BlobStoreError {
+        BlobStoreError(.absent, "\(client.settings.address) \(text)", cause: cause)
     }
 }

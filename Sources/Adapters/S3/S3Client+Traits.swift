@@ -15,6 +15,36 @@ extension S3Client {
         return traits
     }
 
+    /// A recovery has no index, so it finds objects by listing them, and reads the table at the end of each pack.
+    func tryRecovery() async throws(BlobStoreError) {
+        let (key, content) = Self.probe
+        _ = try await send(S3Request(method: "PUT", key: key, body: content), to: "write") {
+            $0.status == 200 ? $0 : nil
+        }
+        var lack: String?
+        do throws(BlobStoreError) {
+            let end = try await get(key, at: 7, count: content.count - 7)
+            if end?.bytes != Array(content[7...]) { lack = "return the end of an object" }
+            if try await !listsProbe() { lack = "list an object that was just written" }
+        } catch {
+            try? await delete(key)
+            throw error
+        }
+        try await delete(key)
+        guard let lack else { return }
+        throw BlobStoreError(.failed, "\(settings.address) does not \(lack), so a recovery from it would fail")
+    }
+
+    /// A listing may lag behind a write.
+    private func listsProbe() async throws(BlobStoreError) -> Bool {
+        for seconds in [0, 1, 2, 4] {
+            try? await time.sleep(for: .seconds(seconds))
+            let found = try await list(Self.probe.key, limit: 1) { $0 == Self.probe.key ? $0 : nil }
+            if !found.isEmpty { return true }
+        }
+        return false
+    }
+
     /// Whether the bucket keeps old versions, as far as a response has suggested it and the service does not deny it.
     package func keepsVersions() async throws(BlobStoreError) -> Bool {
         guard hasSeenVersions else { return false }

@@ -4,8 +4,8 @@ import Synchronization
 
 /// Operations on the objects below one prefix. Each is idempotent, and is retried after a transient fault.
 ///
-/// A failure is `.absent`, which says nothing about any blob. The exceptions are an object that is too large, and a
-/// range that gets a server error or is archived, which may be about that object alone.
+/// A failure is `.absent`, which says nothing about any blob. The exceptions are an object that is too large, a write
+/// to a full bucket, and a range that gets a server error or is archived, which may be about that object alone.
 package final class S3Client: Sendable {
     package let settings: S3Settings
     /// Requests at a time. Reads have as many again, so that a restore does not wait behind uploads.
@@ -21,9 +21,15 @@ package final class S3Client: Sendable {
     private let needsSignedPayloads = Flag()
     /// For a view of the past: the version of each key, and the keys in order.
     let pinned = Mutex<(versions: [String: String], keys: [String])?>(nil)
+    /// Of a service that does not list in order: all keys, as of the last listing that began at the start.
+    let sortedKeys = Mutex<[String]?>(nil)
     let time: any TimeSource
+    let responsiveness: S3Responsiveness
 
-    package init(_ settings: S3Settings, time: any TimeSource) { (self.settings, self.time) = (settings, time) }
+    package init(_ settings: S3Settings, time: any TimeSource) {
+        (self.settings, self.time) = (settings, time)
+        responsiveness = S3Responsiveness(settings, time: time)
+    }
 
     /// Sets the key for all further requests. None is sent without one.
     package func use(_ new: S3Credentials) { credentials.withLock { $0 = new } }
@@ -77,40 +83,6 @@ package final class S3Client: Sendable {
         }
     }
 
-    /// The first `limit` keys in `folder` that `parse` accepts, over as many pages as that takes.
-    package func list<Item>(
-        _ folder: String = "", after start: String? = nil, limit: Int, _ parse: (String) -> Item?
-    ) async throws(BlobStoreError) -> [Item] {
-        if let keys = pinned.withLock({ $0?.keys }) {
-            let later = keys.lazy.filter { $0.hasPrefix(folder) && $0 > start ?? "" }
-            var items: [Item] = []
-            for key in later where items.count < limit { items += parse(key).map { [$0] } ?? [] }
-            return items
-        }
-        let prefix = settings.address.prefix
-        var query = ["list-type": "2", "max-keys": String(min(limit, 1000))]
-        if !(prefix + folder).isEmpty { query["prefix"] = prefix + folder }
-        query["start-after"] = start.map { prefix + $0 }
-        var (items, seen) = ([Item](), Set<[String]>())
-        while items.count < limit {
-            let request = S3Request(method: "GET", key: nil, query: query)
-            let page = try await send(request, to: "list") { $0.status == 200 ? S3Listing($0.body) : nil }
-            items += page.keys.filter { $0.hasPrefix(prefix) }.compactMap { parse(String($0.dropFirst(prefix.count))) }
-            guard let token = page.next else { break }
-            guard seen.insert([token, page.keys.last ?? ""]).inserted, seen.count < 10_000 else {
-                throw BlobStoreError(.absent, "cannot list \(settings.address): the service's listing does not end")
-            }
-            // libcurl 8.14 signs some of the characters in tokens wrongly, so a token is the last resort.
-            let isOrdered = zip(page.keys, page.keys.dropFirst()).allSatisfy {
-                $0.utf8.lexicographicallyPrecedes($1.utf8)
-            }
-            let last = isOrdered ? page.keys.last : nil
-            (query["continuation-token"], query["start-after"]) = (last == nil ? token : nil, last)
-            query["max-keys"] = "1000"
-        }
-        return Array(items.prefix(max(0, limit)))
-    }
-
     /// Nil if a view of the past has no such key.
     private func reading(_ key: String, responseMax: Int) -> S3Request? {
         var request = S3Request(method: "GET", key: key, responseMax: responseMax)
@@ -135,7 +107,7 @@ package final class S3Client: Sendable {
     ) async throws(BlobStoreError) -> Value {
         let failed = "cannot \(verb) \(settings.address)\(request.key.map { "/" + $0 } ?? "")"
         guard let credentials = credentials.withLock({ $0 }) else {
-            throw BlobStoreError(.absent, "\(failed): no credentials were read")
+            throw BlobStoreError(.absent, "\(failed): no credentials were read", cause: .refused)
         }
         let start = time.uptime
         var attempt = 0
@@ -153,11 +125,19 @@ package final class S3Client: Sendable {
             case .success(let response):
                 if response.version != nil { versioned.raise() }
                 if let value = accept(response) {
+                    responsiveness.noteAnswer()
                     if isPack, !request.hasUnsignedPayload { needsSignedPayloads.raise() }
                     return value
                 }
                 message = S3Fault.message(of: response, hiding: credentials)
                 (fault, retryAfter) = (S3Fault(response, hiding: credentials), response.retryAfter)
+                if !fault.isBusy { responsiveness.noteAnswer() }
+                if request.method == "PUT", S3Fault.isFull(response) {
+                    let quote = message.map { " (\"\($0)\")" } ?? ""
+                    let remedy = "raise its quota, or \(settings.terms.whenFull)"
+                    throw BlobStoreError(
+                        .full, "\(failed): HTTP \(response.status)\(quote); the bucket is full; \(remedy)")
+                }
             case .failure(let error): fault = error
             }
             // A bucket's policy may deny unsigned payloads, and the service may say so by hanging up.
@@ -165,14 +145,15 @@ package final class S3Client: Sendable {
                 request.hasUnsignedPayload = false
                 continue
             }
-            let pause = settings.pause(
-                afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter, draw: .random(in: 0..<1))
+            var explanation = fault.explanation(in: settings.terms, quoting: message)
+            if fault.mayBeOfProxy { explanation += WebProxy.remark(for: settings.endpoint.description) }
+            let pause = responsiveness.pause(
+                after: fault, attempt: attempt, start: start, retryAfter: retryAfter, explanation)
             guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
-                var explanation = fault.explanation(in: settings.terms, quoting: message)
-                if fault.mayBeOfProxy { explanation += WebProxy.remark(for: settings.endpoint.description) }
                 let isOfObject = (fault.isServerError || fault.isArchived) && request.headers["range"] != nil
                 let kind: BlobStoreError.Kind = fault == .tooLarge ? .tooLarge : isOfObject ? .failed : .absent
-                throw BlobStoreError(kind, "\(failed): \(explanation)", isArchived: fault.isArchived)
+                throw BlobStoreError(
+                    kind, "\(failed): \(explanation)", cause: fault.cause, isArchived: fault.isArchived)
             }
         }
     }
@@ -182,8 +163,10 @@ package final class S3Client: Sendable {
         return await withTaskCancellationHandler {
             await (request.method == "GET" ? reading : writing).run { [self] in
                 let connection = idle.withLock { $0.popLast() } ?? S3Connection()
+                let start = time.uptime
                 let result = connection.send(request, settings, credentials) {
-                    cancelled.isRaised || self.closed.isRaised
+                    self.responsiveness.noteWaiting(since: start)
+                    return cancelled.isRaised || self.closed.isRaised
                 }
                 // Behind a load balancer, a new connection may reach a server that works.
                 if (try? result.get())?.status ?? 0 < 500 { idle.withLock { $0.append(connection) } }

@@ -4,6 +4,8 @@ import QuloudCore
 enum S3Fault: Error, Sendable, Equatable {
     /// No complete response arrived.
     case transport(String)
+    /// A stage of connecting, or the transfer, made no progress in time.
+    case timedOut(String)
     /// Only the code of an error is kept, because its message may repeat the access key.
     case refused(status: Int, code: String?)
     /// The status says success, but the response lacks what S3 sends with it.
@@ -26,12 +28,38 @@ enum S3Fault: Error, Sendable, Equatable {
 
     var isTransient: Bool {
         switch self {
-        case .transport, .unconfirmed: true
+        case .transport, .timedOut, .unconfirmed: true
         case .refused(let status, let code):
             [408, 429, 500, 502, 503, 504].contains(status) || Self.transientCodes.contains(code)
                 || Self.isThrottling(code)
         case .tooLarge, .cancelled: false
         }
+    }
+
+    /// The service is overloaded or silent, which often passes within a minute.
+    var isBusy: Bool { cause == .unresponsive }
+
+    /// The state of a bucket whose request has been given up with this fault.
+    var cause: BlobStoreError.Cause? {
+        switch self {
+        case .timedOut: return .unresponsive
+        case .transport, .unconfirmed: return .unreachable
+        case .tooLarge, .cancelled: return nil
+        case .refused(let status, let code):
+            let isOverloaded = [408, 429, 502, 503, 504].contains(status) || code == "SlowDown"
+            if isOverloaded || Self.isThrottling(code) { return .unresponsive }
+            return isTransient || isArchived || status >= 500 ? .unreadable : .refused
+        }
+    }
+
+    /// Whether a write has met the bucket's quota or cap. Garage and Backblaze say so only in the message.
+    static func isFull(_ response: S3Response) -> Bool {
+        let code = response.errorCode ?? ""
+        let message = S3Document(response.body)?["Error/Message"].first?.lowercased() ?? ""
+        let hasFullCode = ["QuotaExceeded", "StorageFull"].contains { code.firstRange(of: $0) != nil }
+        let hasFullMessage = ["quota is reached", "storage cap exceeded"].contains { message.firstRange(of: $0) != nil }
+        return !isThrottling(code)
+            && (response.status == 507 || hasFullCode || response.status == 403 && hasFullMessage)
     }
 
     var isServerError: Bool { if case .refused(500...504, _) = self { true } else { false } }
@@ -41,7 +69,7 @@ enum S3Fault: Error, Sendable, Equatable {
     /// No S3 service has answered.
     var mayBeOfProxy: Bool {
         switch self {
-        case .transport, .unconfirmed, .refused(_, nil): true
+        case .transport, .timedOut, .unconfirmed, .refused(_, nil): true
         case .refused, .tooLarge, .cancelled: false
         }
     }
@@ -65,7 +93,7 @@ enum S3Fault: Error, Sendable, Equatable {
     /// The cause, and what to do about it.
     func explanation(in terms: S3Terms = .holder, quoting message: String? = nil) -> String {
         switch self {
-        case .transport(let text): "\(text); check the network and \(terms.endpoint)"
+        case .transport(let text), .timedOut(let text): "\(text); check the network and \(terms.endpoint)"
         case .refused(let status, let code):
             "HTTP \(status)\(code.map { " " + $0 } ?? "")\(message.map { " (\"\($0)\")" } ?? ""); "
                 + Self.remedy(status, code ?? "", terms)

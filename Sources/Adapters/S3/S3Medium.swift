@@ -4,12 +4,11 @@ import Synchronization
 
 /// An own store below a prefix of a bucket.
 package final class S3Medium: BucketMedium {
-    package let delay = Latest<BlobStoreError?>(nil)
-    private let client: S3Client
+    let client: S3Client
     private let asOf: Timestamp?
     private let credentials: @Sendable () async throws(BlobStoreError) -> S3Credentials
     private static let failuresMax = 16
-    private let found = Latest<StoreID?>(nil)
+    let found = Latest<StoreID?>(nil)
 
     /// - Parameters:
     ///   - asOf: reads a versioned bucket as it was then.
@@ -23,6 +22,7 @@ package final class S3Medium: BucketMedium {
         self.credentials = credentials
     }
 
+    package var delay: Latest<BlobStoreError?> { client.responsiveness.delay }
     package var blobs: any BlobStore { BucketBlobStore(client, id: found.value ?? StoreID(Bytes32())) }
 
     package func identity() async throws(BlobStoreError) -> NodeID? {
@@ -74,6 +74,9 @@ package final class S3Medium: BucketMedium {
     package func rest() -> Bool { true }
 
     package func close() { client.close() }
+
+    /// Throws unless the service does what a recovery needs.
+    package func tryRecovery() async throws(BlobStoreError) { try await client.tryRecovery() }
 
     package func traits() async throws(BlobStoreError) -> BucketTraits { try await client.traits() }
 

@@ -73,7 +73,8 @@ package final class BlockingPool: Sendable {
         if let failure = round.failure.withLock({ $0 }) { throw failure }
     }
 
-    private func submit(_ job: @escaping Job) {
+    /// Runs `job` on a lane without waiting for it.
+    package func submit(_ job: @escaping Job) {
         let lane = state.withLock { state in
             if let lane = state.idleLanes.popLast() { return lane as Int? }
             state.waiting.append(job)

@@ -16,6 +16,21 @@ extension FileDescriptor {
         return UInt64(status.f_fsid)
     }
 
+    /// The id of the file's mount, which is not reused until the next boot; nil before Linux 6.8. See `statx(2)`.
+    package func uniqueMountID() -> UInt64? {
+        typealias Statx = @convention(c) (Int32, UnsafePointer<CChar>, Int32, UInt32, UnsafeMutableRawPointer) -> Int32
+        // Glibc's module leaves out the GNU extensions.
+        guard let symbol = dlsym(nil, "statx") else { return nil }
+        let statx = unsafeBitCast(symbol, to: Statx.self)
+        let emptyPath: Int32 = 0x1000
+        let wanted: UInt32 = 0x4000
+        // `struct statx` has 256 bytes on every architecture, with `stx_mask` at 0 and `stx_mnt_id` at 144.
+        var words = [UInt64](repeating: 0, count: 32)
+        let result = try? retrying("stat") { Int(statx(number, "", emptyPath, wanted, &words)) }
+        let mask = words.withUnsafeBytes { $0.load(as: UInt32.self) }
+        return result != nil && mask & wanted != 0 ? words[18] : nil
+    }
+
     /// Cuts this descriptor off from its file but keeps its number, which a blocked call may still use. Later reads fail.
     package func disconnect() throws(Errno) {
         let nothing = try FileDescriptor.open([UInt8(ascii: "/")], Self.pathOnly)

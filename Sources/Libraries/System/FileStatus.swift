@@ -83,6 +83,12 @@ extension FileStatus.Kind {
     }
 }
 
+extension FileStatus {
+    package static func numbers(ofDevice device: UInt64) -> (major: UInt32, minor: UInt32) {
+        (quloud_device_major(device), quloud_device_minor(device))
+    }
+}
+
 extension FileDescriptor {
     /// Of the open file itself.
     package func status() throws(Errno) -> FileStatus {

@@ -19,7 +19,7 @@ struct BlobLayout: Sendable {
     /// - Parameter expected: the store that belongs there: nothing else is accepted, and nothing written before that is sure.
     ///   `nil` takes any, and makes one where there is none.
     /// - Throws: `StoreRefusal`; `Errno`, with `EMEDIUMTYPE` when the directory has another format.
-    static func open(_ path: SystemPath, expecting expected: StoreID?) throws -> BlobLayout {
+    static func open(_ path: SystemPath, expecting expected: StoreID?, watchdog: DiskWatchdog?) throws -> BlobLayout {
         let root: FileDescriptor
         let known: StoreID?
         if let expected {
@@ -29,13 +29,14 @@ struct BlobLayout: Sendable {
             known = try BlobMarker.read(in: root)
         }
         if known != nil, try !root.isWritable { throw StoreRefusal(path.text, expecting: expected, .readOnly) }
-        return try complete(root, at: path, known)
+        return try complete(root, at: path, known, watchdog)
     }
 
     /// Opens a store without writing to it. A directory that a copy has left out counts as empty.
-    static func read(_ path: SystemPath, expecting expected: StoreID) throws -> BlobLayout {
+    static func read(_ path: SystemPath, expecting expected: StoreID, watchdog: DiskWatchdog?) throws -> BlobLayout {
         let root = try find(path, expected)
         func directory(_ name: [UInt8]) throws(Errno) -> FileDescriptor {
+            watchdog?.noteProgress()
             do { return try root.open(name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) } catch
                 where error.code == ENOENT || error.code == ENOTDIR
             {
@@ -72,14 +73,22 @@ struct BlobLayout: Sendable {
     }
 
     /// Makes what is missing, durably.
-    private static func complete(_ root: FileDescriptor, at path: SystemPath, _ known: StoreID?) throws -> BlobLayout {
+    private static func complete(
+        _ root: FileDescriptor, at path: SystemPath, _ known: StoreID?, _ watchdog: DiskWatchdog?
+    ) throws -> BlobLayout {
         // Without the marker a directory may be there and yet not be durable.
         var changed = known == nil
         let names = (0...UInt8.max).map(hex) + [Array("tmp".utf8), Array("quarantine".utf8)]
         var directories: [FileDescriptor] = []
-        for name in names { directories.append(try directory(name, in: root, &changed)) }
+        for name in names {
+            directories.append(try directory(name, in: root, &changed))
+            watchdog?.noteProgress()
+        }
         // A name that an earlier process gave and could not make durable is seen from now on, and may be vouched for.
-        for directory in directories { try directory.sync() }
+        for directory in directories {
+            try directory.sync()
+            watchdog?.noteProgress()
+        }
         if changed { try root.sync() }
         guard let id = known ?? BlobMarker.draw() else { throw Errno(EIO, "generate the store id") }
         if try !BlobMarker.isCurrent(in: root) { try BlobMarker.write(id, in: root, at: path) }
@@ -94,6 +103,12 @@ struct BlobLayout: Sendable {
         guard (try? BlobMarker.read(in: root)) == id else { return false }
         guard let directory else { return true }
         return ((try? directory.status().links) ?? 0) > 0
+    }
+
+    /// Why the marker cannot be read; nil if it can, or is not there.
+    var markerError: Errno? {
+        do { _ = try BlobMarker.read(in: root) } catch { return error }
+        return nil
     }
 
     private static func directory(

@@ -24,11 +24,13 @@ enum BlobMarker {
     /// The store that the directory is; `nil` when there is no marker. Throws `EMEDIUMTYPE` when it has another format.
     static func read(in root: FileDescriptor) throws(Errno) -> StoreID? {
         do {
-            return try content(in: root)?.id ?? copy(in: root)
+            if let id = try content(in: root)?.id { return id }
         } catch {
             guard let id = copy(in: root) else { throw error }
             return id
         }
+        // A copy that cannot be read does not mean that there is no store.
+        return try content(in: root, of: copyName)?.id
     }
 
     static func isCurrent(in root: FileDescriptor) throws(Errno) -> Bool {

@@ -7,7 +7,7 @@ import Synchronization
 final class FileBlobBatch: BlobBatch {
     private struct State {
         /// Opened before the first write, so that syncing it reports the failure of any.
-        var file: FileDescriptor?
+        var file: DiskResource<FileDescriptor>?
         var written: [Range<Int64>] = []
         var isCommitted = false
     }
@@ -26,14 +26,18 @@ final class FileBlobBatch: BlobBatch {
         try store.refuseIfDegraded()
         try await store.staging.run { () throws(BlobStoreError) in
             do throws(Errno) {
-                try self.state.withLock { (state) throws(Errno) in
-                    if state.file == nil { state.file = try self.open() }
+                // Not under the lock, which tasks take: opening may block for ever.
+                let first = self.state.withLock { $0.file == nil } ? try self.open() : nil
+                let kept = first.map { DiskResource($0, closingOn: self.store.writing) }
+                self.state.withLock { state in
+                    state.file = state.file ?? kept
                     state.written.append(offset..<offset + Int64(BlobPlace.aligned(bytes.count)))
                 }
                 // Bypassing the cache is a flag of the descriptor, so each write has its own.
                 let file = try self.open()
                 try self.store.calls.write(file, bytes, offset)
-                try file.close()
+                try self.store.staging.close(file)
+                self.store.staging.watchdog?.noteProgress()
             } catch {
                 throw self.store.failure(error, "write a blob")
             }
@@ -55,20 +59,25 @@ final class FileBlobBatch: BlobBatch {
             try store.refuseIfDegraded()
         } catch {
             // The page cache would go on showing what the disk lacks, and the next start would adopt it.
-            await store.writing.run { for range in before.written { _ = try? before.file?.punchHole(range) } }
+            try? await store.writing.run {
+                for range in before.written { _ = try? before.file?.value.punchHole(range) }
+            }
             throw error
         }
     }
 
-    private func sync(_ written: FileDescriptor?) throws(BlobStoreError) {
+    private func sync(_ written: DiskResource<FileDescriptor>?) throws(BlobStoreError) {
         let file: FileDescriptor
-        do throws(Errno) { file = if let written { written } else { try open() } } catch {
+        do throws(Errno) { file = if let written { written.value } else { try open() } } catch {
             throw store.failure(error, "sync a pack")
         }
         try store.sync(file: file)
     }
 
     private func open() throws(Errno) -> FileDescriptor {
-        try store.layout.shards[path.shard].open(path.name, O_WRONLY | O_NOFOLLOW | (isNew ? O_CREAT : 0), mode: 0o600)
+        let flags = O_WRONLY | O_NOFOLLOW | (isNew ? O_CREAT : 0)
+        let file = try store.layout.shards[path.shard].open(path.name, flags, mode: 0o600)
+        store.writing.watchdog?.track(file)
+        return file
     }
 }

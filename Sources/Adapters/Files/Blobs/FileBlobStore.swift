@@ -7,29 +7,31 @@ import Synchronization
 package final class FileBlobStore: BlobStore {
     /// What holds the store.
     package let fileSystem: FileSystemKind
-    let layout: BlobLayout
-    package var id: StoreID { layout.id }
+    package let id: StoreID
+    private let directories: DiskResource<BlobLayout>
+    var layout: BlobLayout { directories.value }
     let calls: BlobCalls
     // Many syncs wait on the device at once; who reads or writes has threads of its own, so as not to wait behind them.
-    let staging: BlockingPool
-    let writing: BlockingPool
-    let reading: BlockingPool
+    let staging: DiskThreads
+    let writing: DiskThreads
+    let reading: DiskThreads
     private let directory: SystemPath
     private var text: String { directory.text }
     private let fault = Mutex<String?>(nil)
 
     private init(
         _ layout: BlobLayout, _ kind: FileSystemKind, _ calls: BlobCalls, _ directory: SystemPath,
-        _ runner: BlockingPool.Runner?
+        _ runner: BlockingPool.Runner?, _ closing: DiskThreads? = nil
     ) {
-        staging = BlockingPool(label: "quloud.blobs.stage", width: 4, runner: runner)
-        writing = BlockingPool(label: "quloud.blobs.write", width: 8, runner: runner)
-        reading = BlockingPool(label: "quloud.blobs.read", width: 4, runner: runner)
-        self.layout = layout
+        let watchdog = closing?.watchdog
+        staging = DiskThreads("quloud.blobs.stage", width: 4, watchdog: watchdog, runner: runner)
+        writing = DiskThreads("quloud.blobs.write", width: 8, watchdog: watchdog, runner: runner)
+        reading = DiskThreads("quloud.blobs.read", width: 4, watchdog: watchdog, runner: runner)
+        id = layout.id
+        directories = DiskResource(layout, closingOn: closing ?? writing)
         self.calls = calls
         self.directory = directory
         fileSystem = kind
-
     }
 
     /// Opens the store in `directory`.
@@ -50,7 +52,7 @@ package final class FileBlobStore: BlobStore {
         let pool = BlockingPool(label: "quloud.blobs.open", width: 1, runner: runner)
         return try await pool.run {
             try refusing(directory, expected) {
-                let layout = try BlobLayout.open(directory, expecting: expected)
+                let layout = try BlobLayout.open(directory, expecting: expected, watchdog: nil)
                 let kind = (try? FileSystemKind(of: layout.root)) ?? .other("unknown")
                 return FileBlobStore(layout, kind, calls, directory, runner)
             }
@@ -58,12 +60,18 @@ package final class FileBlobStore: BlobStore {
     }
 
     /// Blocks.
-    /// - Parameter completing: makes what is missing, and what an earlier process wrote durable.
-    convenience init(_ directory: SystemPath, expecting expected: StoreID, completing: Bool) throws {
+    /// - Parameters:
+    ///   - completing: makes what is missing, and what an earlier process wrote durable.
+    ///   - threads: close its directories. All calls are under their watchdog.
+    convenience init(_ directory: SystemPath, expecting expected: StoreID, completing: Bool, threads: DiskThreads)
+        throws
+    {
         let layout = try Self.refusing(directory, expected) {
-            try completing ? BlobLayout.open(directory, expecting: expected) : .read(directory, expecting: expected)
+            try completing
+                ? BlobLayout.open(directory, expecting: expected, watchdog: threads.watchdog)
+                : .read(directory, expecting: expected, watchdog: threads.watchdog)
         }
-        self.init(layout, (try? FileSystemKind(of: layout.root)) ?? .other("unknown"), .system, directory, nil)
+        self.init(layout, (try? FileSystemKind(of: layout.root)) ?? .other("unknown"), .system, directory, nil, threads)
     }
 
     /// What `open` would say of a store that is there, without changing anything.
@@ -73,7 +81,10 @@ package final class FileBlobStore: BlobStore {
 
     /// Whether the volume was mounted anew, so that only a store that is opened again can reach it.
     package func isRemounted() async -> Bool {
-        await reading.run { !self.layout.isPresent() && (try? Self.inspect(self.directory, expecting: self.id)) != nil }
+        let isRemounted = try? await reading.run {
+            !self.layout.isPresent() && (try? Self.inspect(self.directory, expecting: self.id)) != nil
+        }
+        return isRemounted == true
     }
 
     private static func refusing<Value>(
@@ -84,7 +95,8 @@ package final class FileBlobStore: BlobStore {
         } catch let error as Errno {
             if error.code == EROFS { throw StoreRefusal(directory.text, expecting: expected, .readOnly) }
             throw BlobStoreError(
-                error.isFull ? .full : .failed, "cannot open blob store \(directory.text): \(reason(error))")
+                error.isFull ? .full : .failed, "cannot open blob store \(directory.text): \(reason(error))",
+                cause: error.cause)
         }
     }
 
@@ -127,13 +139,14 @@ package final class FileBlobStore: BlobStore {
         let path = PackPath(pack)
         do throws(Errno) {
             let file = try layout.shards[path.shard].openForReading(path.name)
+            reading.watchdog?.track(file)
             guard try file.status().kind == .file else { throw Errno(EINVAL, "open") }
             return try body(file)
         } catch  where error.code == ENOENT {
             return nil
         } catch {
             try requirePresent(layout.shards[path.shard])
-            throw BlobStoreError(.failed, "cannot read pack \(pack.short) in \(text): \(error)")
+            throw BlobStoreError(.failed, "cannot read pack \(pack.short) in \(text): \(error)", cause: error.cause)
         }
     }
 
@@ -156,6 +169,7 @@ package final class FileBlobStore: BlobStore {
             for path in paths {
                 do throws(Errno) {
                     try self.layout.shards[path.shard].unlink(path.name)
+                    self.writing.watchdog?.noteProgress()
                 } catch  where error.code == ENOENT {
                     try self.requirePresent(self.layout.shards[path.shard])
                 } catch {
@@ -203,6 +217,7 @@ package final class FileBlobStore: BlobStore {
                     let names = try self.layout.shards[shard].names().compactMap { Self.key($0, in: shard) }
                     let wanted = name.map { name in names.filter { $0 > name } } ?? names
                     found += wanted.sorted().prefix(limit - found.count)
+                    self.reading.watchdog?.noteProgress()
                 } catch {
                     throw self.failure(error, "list packs")
                 }
@@ -234,8 +249,12 @@ extension FileBlobStore {
         guard layout.isPresent(directory) else { throw absence }
     }
 
+    /// Blocks.
     private var absence: BlobStoreError {
-        BlobStoreError(
+        if let error = layout.markerError, error.cause != nil {
+            return BlobStoreError(.absent, "cannot read the \"format\" file in \(text): \(error)", cause: error.cause)
+        }
+        return BlobStoreError(
             .absent, "store \(id.short) is no longer in \(text); mount its volume, and the node resumes by itself")
     }
 
@@ -245,10 +264,11 @@ extension FileBlobStore {
         if error.isFull, !isSync { return BlobStoreError(.full, "cannot \(what) in \(text): \(error)") }
         let deviceFailed = [EIO, EROFS, ENODEV, ENXIO, ESTALE].contains(error.code)
         guard isSync || deviceFailed else {
-            return layout.isPresent() ? BlobStoreError(.failed, "cannot \(what) in \(text): \(error)") : absence
+            return layout.isPresent()
+                ? BlobStoreError(.failed, "cannot \(what) in \(text): \(error)", cause: error.cause) : absence
         }
         fault.withLock { $0 = $0 ?? "\(error)" }
-        return BlobStoreError(.degraded, "cannot \(what) in \(text): \(error)")
+        return BlobStoreError(.degraded, "cannot \(what) in \(text): \(error)", cause: error.cause)
     }
 
     /// Syncs each directory once that holds one of `places`.
@@ -273,6 +293,20 @@ extension FileBlobStore {
             try calls.syncDirectory(directory)
         } catch {
             throw failure(error, "sync a folder", isSync: true)
+        }
+    }
+}
+
+extension Errno {
+    var cause: BlobStoreError.Cause? {
+        switch code {
+        case EROFS: .readOnly
+        case EACCES, EPERM: .refused
+        // A FUSE program that has died, and a file server that is down.
+        case ENOTCONN, EHOSTDOWN, EHOSTUNREACH: .unreachable
+        case ETIMEDOUT: .unresponsive
+        case EIO, EMEDIUMTYPE, EUCLEAN, EBADMSG: .unreadable
+        default: nil
         }
     }
 }

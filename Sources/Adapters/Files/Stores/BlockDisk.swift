@@ -41,6 +41,17 @@ package enum BlockDisk {
         return UInt64(String(decoding: text.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self))
     }
 
+    /// The reads and writes that a device such as "/dev/sda1" has completed.
+    static func completedRequests(of source: String) -> UInt64? {
+        guard source.hasPrefix("/dev/"), let name = (resolved(source) ?? source).split(separator: "/").last,
+            let text = try? AtomicFile.read(Array("/sys/class/block/\(name)/stat".utf8), sizeMax: 1 << 16)
+        else { return nil }
+        let fields = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isWhitespace).compactMap {
+            UInt64($0)
+        }
+        return fields.count > 4 ? fields[0] &+ fields[4] : nil
+    }
+
     static func mount(holding folder: String) -> MountTable.Mount? {
         resolved(folder).flatMap { MountTable.mount(holding: Array($0.utf8)) }
     }

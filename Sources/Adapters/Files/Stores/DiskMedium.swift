@@ -15,28 +15,48 @@ package final class DiskMedium: StoreMedium {
         let node: NodeID
         /// Differs after a remount, and for a clone in the same place.
         let mount: [UInt64]
+        /// The source of the mount, such as "/dev/sda1".
+        let device: String?
     }
 
-    package let delay = Latest<BlobStoreError?>(nil)
+    /// What all media of one place share, so that a reload adds no thread to a disk that hangs.
+    private struct Access {
+        let watchdog: DiskWatchdog
+        /// One at a time, so that a call also waits for the directories that were closed before it.
+        let threads: DiskThreads
+    }
+
     private let place: String
-    private let pool = BlockingPool(label: "quloud.store", width: 2)
+    private let access: Access
     private let layout = Mutex<Layout?>(nil)
     private let packs: RestingBlobStore
 
     package static let folderName = "quloud-store"
     private static let fileMax = 1 << 20
 
+    private static let accesses = Mutex<[String: Access]>([:])
+
     /// - Parameter place: absolute; the store is a folder in it.
-    package init(_ place: String) {
+    package init(_ place: String, time: any TimeSource = SystemTime()) {
         self.place = place
-        packs = RestingBlobStore(place: place)
+        access = Self.accesses.withLock { accesses in
+            if let known = accesses[place] { return known }
+            let watchdog = DiskWatchdog(place, time: time)
+            let new = Access(watchdog: watchdog, threads: DiskThreads("quloud.store", width: 1, watchdog: watchdog))
+            accesses[place] = new
+            return new
+        }
+        packs = RestingBlobStore(place: place, threads: access.threads)
     }
 
+    package var delay: Latest<BlobStoreError?> { access.watchdog.delay }
     package var blobs: any BlobStore { packs }
     package var folder: String { layout.withLock { $0?.folder } ?? "\(place)/\(Self.folderName)" }
 
     package func identity() async throws(BlobStoreError) -> NodeID? {
-        try await run("look for a store in") { [self] () throws(Errno) in
+        // An earlier medium may have left a call behind.
+        if layout.withLock({ $0 == nil }) { try? await delay.wait { $0?.cause != .busy } }
+        return try await run("look for a store in") { [self] () throws(Errno) in
             guard let found = try find() else { return nil }
             let first = layout.withLock { known in
                 known = known ?? found
@@ -44,17 +64,31 @@ package final class DiskMedium: StoreMedium {
             }
             guard first == found else { return nil }
             packs.use(found)
+            access.watchdog.use(device: found.device)
             return found.node
         }
     }
 
-    package func fileSystemID() -> String? { nil }
+    package func fileSystemID() async throws(BlobStoreError) -> String? {
+        try await run("identify the file system in") { [place] () throws(Errno) in try FileSystemID.at(place) }
+    }
+
+    /// Runs other blocking work on the disk under its deadline.
+    package func inspect<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
+        try await access.threads.run { Result(catching: body) }.get()
+    }
 
     package func writeObstacle() async -> String? {
-        await pool.run { [folder] in
-            guard faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) != 0 else { return nil }
-            return errno == EROFS ? "\(folder) is mounted read-only" : "the node's user may not write to \(folder)"
-        }
+        do {
+            return try await access.threads.run { [folder] in
+                guard faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) != 0 else { return nil }
+                switch errno {
+                case EROFS: return "\(folder) is mounted read-only"
+                case EACCES, EPERM: return "the node's user may not write to \(folder)"
+                default: return "\(folder): \(Errno(errno, "access").message)"
+                }
+            }
+        } catch { return error.description }
     }
 
     package func requireEmpty() async throws(BlobStoreError) {
@@ -80,7 +114,7 @@ package final class DiskMedium: StoreMedium {
 
     /// Takes back `create`, unless the store has been used since.
     package func undoCreation() async {
-        await pool.run { [place, folder] in
+        try? await access.threads.run { [place, folder] in
             guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY),
                 !FileAccess.exists(folder + "/heads")
             else { return }
@@ -117,7 +151,7 @@ package final class DiskMedium: StoreMedium {
     }
 
     package func names(in subfolder: String) async throws(BlobStoreError) -> [String] {
-        try await inStore("list") { (folder) throws(Errno) in
+        try await inStore(subfolder == "." ? "list" : "list \(subfolder) in") { (folder) throws(Errno) in
             do throws(Errno) {
                 let directory = try FileDescriptor.open(Array("\(folder)/\(subfolder)".utf8), O_RDONLY | O_DIRECTORY)
                 return try directory.names().map { String(decoding: $0, as: UTF8.self) }
@@ -148,12 +182,12 @@ package final class DiskMedium: StoreMedium {
     private func run<Value: Sendable>(
         _ verb: String, _ body: @escaping @Sendable () throws(Errno) -> Value
     ) async throws(BlobStoreError) -> Value {
-        try await pool.run { [place] () throws(BlobStoreError) in
+        try await access.threads.run { [place] () throws(BlobStoreError) in
             do throws(Errno) { return try body() } catch {
                 let kind: BlobStoreError.Kind = error.isFull ? .full : error.code == EFBIG ? .tooLarge : .failed
                 let reason =
                     error.code == EMEDIUMTYPE ? "its \"format\" file is damaged or from a later version" : "\(error)"
-                throw BlobStoreError(kind, "cannot \(verb) \(place): \(reason)")
+                throw BlobStoreError(kind, "cannot \(verb) \(place): \(reason)", cause: error.cause)
             }
         }
     }
@@ -167,7 +201,7 @@ package final class DiskMedium: StoreMedium {
         do throws(Errno) {
             if let store = try Self.store(in: "\(place)/\(Self.folderName)") { return store }
             // As a bucket that was copied to a disk.
-            if FileAccess.exists("\(place)/heads"), FileAccess.exists("\(place)/\(StoreKeyFile.name)") {
+            if try Self.exists("\(place)/heads"), try Self.exists("\(place)/\(StoreKeyFile.name)") {
                 return try Self.store(in: place)
             }
             return try Self.export(in: "\(place)/quloud")
@@ -182,7 +216,7 @@ package final class DiskMedium: StoreMedium {
         guard let root = try directory(folder), let marker = try BlobMarker.read(in: root) else { return nil }
         return Layout(
             folder: folder, packs: folder, marker: marker, node: NodeID(marker.value),
-            mount: try mount(of: root, folder))
+            mount: try mount(of: root, folder), device: BlockDisk.mount(holding: folder)?.source)
     }
 
     private static func export(in folder: String) throws(Errno) -> Layout? {
@@ -191,7 +225,8 @@ package final class DiskMedium: StoreMedium {
             let secret = StoreKeyFile.secret(inPlain: key), let keys = try? NodeKeys(secret: secret)
         else { return nil }
         return Layout(
-            folder: folder, packs: folder + "/blobs", marker: marker, node: keys.id, mount: try mount(of: root, folder))
+            folder: folder, packs: folder + "/blobs", marker: marker, node: keys.id, mount: try mount(of: root, folder),
+            device: BlockDisk.mount(holding: folder)?.source)
     }
 
     /// exFAT has no lasting inode numbers, and the kernel reuses the ids of devices and mounts.
@@ -203,7 +238,16 @@ package final class DiskMedium: StoreMedium {
         return [status.device, inode, UInt64(clamping: mount.id), BlockDisk.attachment(of: mount.source) ?? 0]
     }
 
-    private static func directory(_ path: String) throws(Errno) -> FileDescriptor? {
+    /// An error does not mean that it is missing.
+    private static func exists(_ path: String) throws(Errno) -> Bool {
+        var status = stat()
+        if stat(path, &status) == 0 { return true }
+        let error = Errno(errno, "stat")
+        guard error.code == ENOENT || error.code == ENOTDIR else { throw error }
+        return false
+    }
+
+    static func directory(_ path: String) throws(Errno) -> FileDescriptor? {
         do { return try .open(Array(path.utf8), O_RDONLY | O_DIRECTORY) } catch
             where error.code == ENOENT || error.code == ENOTDIR
         {

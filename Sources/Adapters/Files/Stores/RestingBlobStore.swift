@@ -15,9 +15,10 @@ final class RestingBlobStore: BlobStore {
 
     private let place: String
     private let state = Mutex(State())
-    private let pool = BlockingPool(label: "quloud.store.open", width: 1)
+    private let threads: DiskThreads
 
-    init(place: String) { self.place = place }
+    /// - Parameter threads: one at a time; they open and close the directories.
+    init(place: String, threads: DiskThreads) { (self.place, self.threads) = (place, threads) }
 
     var isClosed: Bool { state.withLock(\.isClosed) }
 
@@ -66,18 +67,20 @@ final class RestingBlobStore: BlobStore {
 
     private func store(toWrite: Bool = false) async throws(BlobStoreError) -> FileBlobStore {
         if let open = current(toWrite: toWrite) { return open }
-        return try await pool.run { [self] () throws(BlobStoreError) in
+        return try await threads.run { [self] () throws(BlobStoreError) in
             if let open = current(toWrite: toWrite) { return open }
             let known = state.withLock { $0 }
             let absent = BlobStoreError(.absent, "the store is no longer in \(place)")
             guard let layout = known.layout, !known.isClosed else { throw absent }
             do {
                 let completes = toWrite && !known.isComplete
-                let open = try FileBlobStore(Array(layout.packs.utf8), expecting: layout.marker, completing: completes)
+                let open = try FileBlobStore(
+                    Array(layout.packs.utf8), expecting: layout.marker, completing: completes, threads: threads)
                 state.withLock { if !$0.isClosed { ($0.open, $0.isComplete) = (open, $0.isComplete || completes) } }
                 return open
             } catch let refusal as StoreRefusal {
-                throw refusal.reason == .readOnly ? BlobStoreError(.degraded, "\(place) is read-only") : absent
+                throw refusal.reason == .readOnly
+                    ? BlobStoreError(.degraded, "\(place) is read-only", cause: .readOnly) : absent
             } catch {
                 throw error as? BlobStoreError ?? absent
             }

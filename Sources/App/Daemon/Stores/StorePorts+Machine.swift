@@ -28,15 +28,18 @@ extension StoreSite {
         }
         var settings = S3Settings(address: address, endpoint: endpoint, region: region)
         (settings.lockFor, settings.terms) = (.seconds(lockSeconds), .ownStore)
+        settings.busyFor = MediumDeadline.unresponsive
         return S3Medium(settings, asOf: asOf > 0 ? Timestamp(seconds: asOf) : nil, time: SystemTime()) {
             [credentialsFile] () async throws(BlobStoreError) in
             do {
                 let bytes = try await DataDirectory.files.run { try given ?? BoundedFile.readSecret(credentialsFile) }
                 return try S3Credentials(file: bytes)
             } catch let problem as S3Credentials.Problem {
-                throw BlobStoreError(.absent, "cannot use the credentials in \(credentialsFile): \(problem)")
+                throw BlobStoreError(
+                    .absent, "cannot use the credentials in \(credentialsFile): \(problem)", cause: .refused)
             } catch {
-                throw BlobStoreError(.absent, "\(error); set them with `quloud stores edit NAME --credentials FILE`")
+                throw BlobStoreError(
+                    .absent, "\(error); set them with `quloud stores edit NAME --credentials FILE`", cause: .refused)
             }
         }
     }

@@ -1,0 +1,175 @@
+import QuloudCore
+import QuloudSystem
+import Synchronization
+
+/// The deadline for all calls to one disk.
+///
+/// A disk *answers* as long as its oldest call ends, a call reports progress, or its device completes requests. After
+/// a few seconds without any of that it is *busy*, as while it spins up: callers keep waiting, unless they are
+/// cancelled. At the deadline it is *unresponsive*. A blocked system call cannot be cancelled, so the callers get an
+/// error and leave the threads behind. No further call is made until all of those have returned.
+package final class DiskWatchdog: Sendable {
+    /// A call that has been started. It must be ended exactly once, also if it is no longer awaited.
+    package struct Call<Value: Sendable>: Sendable {
+        fileprivate let id: Int
+        fileprivate let watchdog: DiskWatchdog
+        fileprivate let caller: CheckedContinuation<Result<Value, BlobStoreError>, Never>
+
+        package var isAwaited: Bool { watchdog.state.withLock { $0.callers[id] != nil } }
+
+        package func end(_ result: Result<Value, BlobStoreError>) {
+            if watchdog.end(id) { caller.resume(returning: result) }
+        }
+    }
+
+    private struct Caller {
+        var isCancelled: Bool
+        let fail: @Sendable (BlobStoreError) -> Void
+    }
+
+    private struct State {
+        var lastID = 0
+        /// The oldest first.
+        var running: [Int] = []
+        var callers: [Int: Caller] = [:]
+        /// Time is counted in ticks, so that a suspended machine does not wake up to an expired deadline.
+        var sinceCallAdvanced = Duration.zero
+        var sinceDiskAdvanced = Duration.zero
+        var isTicking = false
+        var device: String?
+        var completedRequests: UInt64?
+        var files: [Int32: OpenFile] = [:]
+
+        var isUnresponsive: Bool { sinceDiskAdvanced >= MediumDeadline.unresponsive }
+    }
+
+    private struct OpenFile { weak var file: FileDescriptor? }
+
+    /// As `StoreMedium.delay`.
+    package let delay = Latest<BlobStoreError?>(nil)
+    private let place: String
+    private let time: any TimeSource
+    private let state = Mutex(State())
+
+    private static let tick: Duration = .seconds(1)
+    /// Other programs may keep a device going while a call of ours is stuck.
+    private static let callMax: Duration = .seconds(900)
+    private static let statistics = BlockingPool(label: "quloud.disk.statistics", width: 1)
+
+    package init(_ place: String, time: any TimeSource) { (self.place, self.time) = (place, time) }
+
+    /// - Parameter start: must not block.
+    package func run<Value: Sendable>(_ start: (Call<Value>) -> Void) async throws(BlobStoreError) -> Value {
+        let id = state.withLock { state in
+            state.lastID += 1
+            return state.lastID
+        }
+        let result: Result<Value, BlobStoreError> = await withTaskCancellationHandler {
+            await withCheckedContinuation { caller in
+                guard admit(id, fail: { caller.resume(returning: .failure($0)) }) else {
+                    return caller.resume(returning: .failure(unresponsive))
+                }
+                start(Call(id: id, watchdog: self, caller: caller))
+            }
+        } onCancel: {
+            state.withLock { $0.callers[id]?.isCancelled = true }
+        }
+        return try result.get()
+    }
+
+    /// Restarts the deadline. Polls must not call it: the kernel may answer them from its cache.
+    package func noteProgress() {
+        state.withLock { if !$0.isUnresponsive { restart(&$0) } }
+    }
+
+    /// Names the block device whose completed requests count as progress.
+    func use(device: String?) { state.withLock { $0.device = device } }
+
+    /// A child process closes all files that it inherits, and that waits for the disk. So a tracked file is
+    /// disconnected at the deadline, or no hook could start.
+    func track(_ file: FileDescriptor) { state.withLock { $0.files[file.number] = OpenFile(file: file) } }
+
+    /// Call it before closing a tracked file explicitly. False if the file is being disconnected, and must be left alone.
+    func untrack(_ file: FileDescriptor) -> Bool { state.withLock { $0.files.removeValue(forKey: file.number) != nil } }
+
+    private var busy: BlobStoreError { BlobStoreError(.absent, "\(place) is slow to respond", cause: .busy) }
+
+    private var unresponsive: BlobStoreError {
+        let seconds = MediumDeadline.unresponsive.components.seconds
+        return BlobStoreError(.absent, "\(place) has not responded for over \(seconds) s", cause: .unresponsive)
+    }
+
+    private func admit(_ id: Int, fail: @escaping @Sendable (BlobStoreError) -> Void) -> Bool {
+        state.withLock { state in
+            guard !state.isUnresponsive else { return false }
+            state.running.append(id)
+            state.callers[id] = Caller(isCancelled: Task.isCancelled, fail: fail)
+            if !state.isTicking { Task { await keepTime() } }
+            state.isTicking = true
+            return true
+        }
+    }
+
+    /// Returns whether the caller is still waiting.
+    private func end(_ id: Int) -> Bool {
+        state.withLock { state in
+            let wasOldest = state.running.first == id
+            state.running.removeAll { $0 == id }
+            if state.isUnresponsive ? state.running.isEmpty : wasOldest { restart(&state) }
+            return state.callers.removeValue(forKey: id) != nil
+        }
+    }
+
+    private func restart(_ state: inout State) {
+        if state.sinceDiskAdvanced >= MediumDeadline.busy { delay.set(nil) }
+        (state.sinceCallAdvanced, state.sinceDiskAdvanced) = (.zero, .zero)
+    }
+
+    /// Runs while calls do, and ends at the deadline.
+    private func keepTime() async {
+        repeat {
+            try? await time.sleep(for: Self.tick)
+        } while advanceTime(completedRequests: await completedRequests())
+    }
+
+    private func completedRequests() async -> UInt64? {
+        guard let device = state.withLock({ $0.running.isEmpty ? nil : $0.device }) else { return nil }
+        return await Self.statistics.run { BlockDisk.completedRequests(of: device) }
+    }
+
+    private func advanceTime(completedRequests: UInt64?) -> Bool {
+        let (goesOn, files) = state.withLock { state -> (Bool, [FileDescriptor]) in
+            if !state.running.isEmpty { count(&state, completedRequests: completedRequests) }
+            releaseCallers(&state)
+            state.isTicking = !state.running.isEmpty && !state.isUnresponsive
+            guard state.isUnresponsive else { return (state.isTicking, []) }
+            defer { state.files = [:] }
+            return (false, state.files.values.compactMap(\.file))
+        }
+        for file in files {
+            // Each may block, and so gets a thread.
+            BlockingPool(label: "quloud.disk.disconnect", width: 1).submit { try? file.disconnect() }
+        }
+        return goesOn
+    }
+
+    private func count(_ state: inout State, completedRequests: UInt64?) {
+        let hasMoved = completedRequests != nil && completedRequests != state.completedRequests
+        state.completedRequests = completedRequests
+        state.sinceCallAdvanced += Self.tick
+        let isAdvancing = hasMoved && state.sinceCallAdvanced < Self.callMax
+        state.sinceDiskAdvanced = isAdvancing ? .zero : state.sinceDiskAdvanced + Self.tick
+        let isBusy = state.sinceDiskAdvanced >= MediumDeadline.busy
+        let current = state.isUnresponsive ? unresponsive : isBusy ? busy : nil
+        if delay.value != current { delay.set(current) }
+    }
+
+    private func releaseCallers(_ state: inout State) {
+        let isSlow = state.sinceCallAdvanced >= MediumDeadline.busy
+        for id in state.running {
+            guard let caller = state.callers[id], state.isUnresponsive || isSlow && caller.isCancelled else { continue }
+            state.callers[id] = nil
+            caller.fail(state.isUnresponsive ? unresponsive : busy)
+        }
+    }
+}
