@@ -10,20 +10,13 @@ import Testing
     private func facts(_ edit: (inout TicketRule.Facts) -> Void = { _ in }) -> TicketRule.Facts {
         var facts = TicketRule.Facts(
             node: node, address: .lane(1), attempt: 1, held: nil, isOwn: false, groupTaken: false,
-            freeBytes: 1 << 30, now: Fixture.now)
+            now: Fixture.now)
         edit(&facts)
         return facts
     }
 
     private func decide(_ edit: (inout TicketRule.Facts) -> Void = { _ in }) throws -> TicketRule.Decision {
         TicketRule.decide(try Fixture.storeRequest(Fixture.owner()), facts(edit))
-    }
-
-    @Test func nobodyFillsMoreThanItsGrant() throws {
-        // Small chunks come a little beyond it: whoever is to forget something stores a list without it.
-        let reserve: Int64 = 8 << 20
-        #expect(try decide { $0.grantLeft = 8191 - reserve } == .leave(.granted))
-        #expect(try decide { $0.grantLeft = 8192 - reserve } == .store)
     }
 
     @Test func whatFitsIsStored() throws { #expect(try decide() == .store) }
@@ -64,11 +57,6 @@ import Testing
         let asked = try Fixture.storeRequest(Fixture.owner(), for: node)
         let taken = facts { ($0.groupTaken, $0.address) = (true, .node(node)) }
         #expect(TicketRule.decide(asked, taken) == .store, "its owner knows what is here")
-        #expect(try decide { $0.freeBytes = 4096 } == .leave(.full))
-        #expect(try decide { $0.otherClaims = 15 } == .store)
-        #expect(try decide { $0.otherClaims = 16 } == .leave(.crowded))
-        #expect(try decide { $0.memberClaims = 1 } == .store)
-        #expect(try decide { $0.memberClaims = 2 } == .leave(.crowded))
     }
 
     @Test func whatIsHeldIsVouchedForAgain() throws {

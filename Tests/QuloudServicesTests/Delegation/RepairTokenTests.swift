@@ -76,7 +76,7 @@ import Testing
 
     @Test func aDelegateStaysWithinTheOwnersQuota() async throws {
         let bench = try TokenBench()
-        try bench.holder.grants.set(Grant(bytes: 5000), for: bench.owner.id)
+        try bench.holder.grants.set(Grant(bytes: 8000), for: bench.owner.id)
         #expect(try await bench.put(sealed) == .copies([.stored]))
         #expect(try await bench.put(sealed + [1]) == .refused(.overQuota))
     }

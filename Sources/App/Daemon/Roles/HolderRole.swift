@@ -202,6 +202,8 @@ extension HolderSettings {
         dailyHour = DailyHour(configuration.node.dailyHour)
         label = configuration.node.label
         profile.region = configuration.node.region
-        if ConfiguredBucket(configuration.holder) != nil { profile.store.bucketMachine = MachineIdentity.current }
+        guard ConfiguredBucket(configuration.holder) != nil else { return }
+        profile.store.bucketMachine = MachineIdentity.current
+        hangsAfter = nil
     }
 }

@@ -13,6 +13,8 @@ package final class HolderContext: Sendable {
     let requestHandlers: @Sendable () -> [QuestionKind: RequestHandler]
     package let router: RequestRouter
     package let blobs: any BlobStore
+    /// The same store, if its reads cost money.
+    let metered: (any MeteredStore)?
     package let fabric: any HolderFabric
     package let time: any TimeSource
     package let entropy: any Entropy
@@ -31,13 +33,16 @@ package final class HolderContext: Sendable {
     package let isOwn: @Sendable (MailboxID) async -> Bool
     package let counters = HolderCounters()
     package let note: @Sendable (Note) -> Void
+    /// For an owner in this process: hears of each batch that could not be stored, instead of the log.
+    let onStoreFailure: (@Sendable (any Error, _ inARow: Int) -> Void)?
+    let promised = PromisedRoom()
     package let changes = HoldingLocks()
     let openPacks = OpenPacks()
     let proofReads = ProofReads()
     let members = MemberWatch()
     let headBudget = HeadBudget()
     package let owners = OwnerProfiles()
-    package let watch = StoreWatch()
+    package let watch: StoreWatch
     /// Set while the index is checked after an unclean stop: the share of the store that has been compared with it.
     package let indexCheck = Latest<Double?>(nil)
     package let lanes: LaneTimer
@@ -50,7 +55,7 @@ package final class HolderContext: Sendable {
         quotaGroups: QuotaGroups = QuotaGroups(), absences: Absences = Absences(),
         witnessing: (any WitnessStore)? = nil,
         requestHandlers: @escaping @Sendable () -> [QuestionKind: RequestHandler] = { [:] },
-        router: RequestRouter? = nil,
+        router: RequestRouter? = nil, onStoreFailure: (@Sendable (any Error, _ inARow: Int) -> Void)? = nil,
         note: @escaping @Sendable (Note) -> Void
     ) {
         self.keys = keys
@@ -59,7 +64,11 @@ package final class HolderContext: Sendable {
         self.heads = heads
         self.witnessing = witnessing
         self.requestHandlers = requestHandlers
-        self.blobs = blobs
+        let watch = StoreWatch(time: time, hangsAfter: settings.hangsAfter)
+        self.watch = watch
+        self.blobs = WatchedBlobs(base: blobs, watch: watch)
+        metered = blobs as? any MeteredStore
+        self.onStoreFailure = onStoreFailure
         self.fabric = fabric
         self.time = time
         self.entropy = entropy
@@ -81,33 +90,6 @@ package final class HolderContext: Sendable {
 
     /// Whether a chunk that the index does not know may be here all the same. Owners take a denial for a loss at once.
     package var mayLackRows: Bool { indexCheck.value != nil }
-
-    /// Bytes that may still be taken: what the operator gives, and what the disk has beyond its reserve. None when the
-    /// disk or the index takes nothing any more, something is wrong with the store, or the node is leaving.
-    package func freeBytes() async throws -> Int64 { max(0, try await balance() ?? 0) }
-
-    /// The same, but negative when the store uses more than it may, and `nil` when it takes nothing for another reason.
-    func balance() async throws -> Int64? {
-        guard await index.takesChanges else {
-            noting(watch.gaveUp("the index is read-only after a failed write"))
-            return nil
-        }
-        let usage = try await index.usage()
-        let used = usage.storedBytes + settings.overhead(of: usage.chunks)
-        do throws(BlobStoreError) {
-            let disk = try await blobs.room().freeBytes
-            noting(watch.isPresent())
-            guard watch.problem == nil, departure.end == nil else { return nil }
-            return min(settings.capacityBytes - used, disk - settings.reserveFreeBytes)
-        } catch {
-            switch error.kind {
-            case .absent: noting(watch.isAbsent(error.description, isArchived: error.isArchived))
-            case .degraded: noting(watch.gaveUp(error.description))
-            default: throw error
-            }
-            return nil
-        }
-    }
 }
 
 /// Returns the response to a request, or `nil` for silence. The context is nil while no holder runs.
@@ -123,6 +105,10 @@ package struct HolderSettings: Sendable {
     package var leaseMax: Duration = Limits.leaseMax
     /// The holder of an own store: its leases never end, and it has no deletion lock against its own machine.
     package var isOwnStore = false
+    /// Only for an own store that may be written to. A member's trash protects its owner against an intruder.
+    package var emptiesTrashEarly = false
+    /// The store counts as hung when no call has returned for this long. Nil for a bucket: its requests time out.
+    package var hangsAfter: Duration? = .seconds(60)
     /// Its owners may be hostile, so quotas also count what a chunk costs beyond its bytes.
     package var isForStrangers = false
     package var label = ""

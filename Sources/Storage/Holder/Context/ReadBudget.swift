@@ -67,5 +67,5 @@ package protocol MeteredStore: BlobStore {
 
 extension HolderContext {
     /// Nil for a disk.
-    package var budget: ReadBudget? { (blobs as? any MeteredStore)?.budget }
+    package var budget: ReadBudget? { metered?.budget }
 }

@@ -21,6 +21,9 @@ package struct TakeOver: Sendable {
     private let blobs: any BlobStore
     /// The index of a running holder, and the tag of the one member whose chunks are taken.
     private var only: (index: any ChunkIndex, member: [UInt8])?
+    /// Chunks in memory at a time.
+    private static let pageSize = 64
+    private typealias Copy = (chunk: ChunkID, sealed: [UInt8], terms: HoldingTerms)
 
     package init(_ context: HolderContext, from blobs: any BlobStore, of other: NodeKeys) {
         self.context = context
@@ -40,8 +43,10 @@ package struct TakeOver: Sendable {
         repeat {
             let packs = try await blobs.packs(after: last, limit: 1024)
             for pack in packs {
-                try Task.checkCancellation()
-                try await PackWriter.using(context) { try await take(pack, with: $0, &result) }
+                for page in try await holdings(in: pack, &result).pages(of: Self.pageSize) {
+                    try Task.checkCancellation()
+                    try await store(wanted(among: page, &result), &result)
+                }
             }
             last = packs.last
         } while last != nil
@@ -56,39 +61,84 @@ package struct TakeOver: Sendable {
         return survey.holdings(in: pack, by: other, leaseMax: .zero, now: context.time.now)
     }
 
-    private func take(_ pack: PackID, with writer: PackWriter, _ result: inout TakenOver) async throws {
-        let found = try await holdings(in: pack, &result)
-        guard !found.isEmpty else { return }
-        var rows: [Holding] = []
-        var free = try await context.freeBytes()
+    private func wanted(among found: [Holding], _ result: inout TakenOver) async throws -> [Copy] {
+        let held = try await context.index.holdings(of: found.map(\.chunk))
+        var known = Set(held.values.joined().filter(\.state.isWhole).map(\.key))
+        var copies: [Copy] = []
         for foreign in found {
             guard let (sealed, terms) = try await open(foreign) else {
                 result.damaged += 1
                 continue
             }
             let key = context.keys.holdingKey(chunk: foreign.chunk, ownershipKey: terms.ownershipKey)
-            let held = try await context.index.holdings(of: [foreign.chunk])[foreign.chunk, default: []]
-            if (held + rows).contains(where: { $0.key == key && $0.state.isWhole }) {
+            if known.contains(key) {
                 result.known += 1
-                continue
-            }
-            // Whether other pieces of the same chunk are here is for its owner to judge.
-            guard await !context.isOwn(terms.mailbox) else {
+            } else if await context.isOwn(terms.mailbox) {
+                // Whether other pieces of the same chunk are here is for its owner to judge.
                 result.unwanted += 1
-                continue
+            } else {
+                known.insert(key)
+                copies.append((foreign.chunk, sealed, terms))
             }
-            free -= PromisedRoom.bytes(for: sealed.count)
-            guard free >= 0 else { break }
-            rows.append(try await wrap(sealed, foreign.chunk, terms).write(to: writer, for: terms.member))
         }
-        try await context.changes.changing(Set(rows.map(\.key))) { [rows] in try await writer.commit(rows) }
-        result.chunks += rows.count
-        result.bytes += rows.reduce(0) { $0 + Int64($1.size) }
-        guard free >= 0 else {
-            throw BlobStoreError(
-                .full,
-                "ran out of space after \(only == nil ? "importing" : "writing") \(Wording.count(result.chunks, "chunk"))"
-            )
+        return copies
+    }
+
+    /// Stores as many as are admitted, and throws if one is refused.
+    private func store(_ copies: [Copy], _ result: inout TakenOver) async throws {
+        var rest = copies[...]
+        while !rest.isEmpty {
+            var admitted: [Copy] = []
+            let turn = try await Admission.turn(in: context) { admission -> AdmissionRule.Decision in
+                while let copy = rest.first {
+                    let decision = try await admission.decide(
+                        size: copy.sealed.count, for: copy.terms.member, from: .holderOperator, beside: [])
+                    guard decision == .admit else { return decision }
+                    admitted.append(rest.removeFirst())
+                }
+                return .admit
+            }
+            try await write(admitted, redeeming: turn.promises)
+            result.chunks += admitted.count
+            result.bytes += admitted.reduce(0) { $0 + Int64($1.sealed.count) }
+            switch turn.value {
+            case .admit: break
+            case .wait: try await context.time.sleep(for: .milliseconds(300))
+            case .refuse(let refusal): throw failure(refusal, after: result.chunks)
+            }
+        }
+    }
+
+    private func write(_ copies: [Copy], redeeming promises: [NodeID: Int64]) async throws {
+        defer { context.promised.redeem(promises) }
+        try await PackWriter.using(context) { writer in
+            var rows: [Holding] = []
+            for copy in copies {
+                let wrapped = try wrap(copy.sealed, copy.chunk, copy.terms)
+                rows.append(try await wrapped.write(to: writer, for: copy.terms.member))
+            }
+            try await context.changes.changing(Set(rows.map(\.key))) { [rows] in try await writer.commit(rows) }
+        }
+    }
+
+    private func failure(_ refusal: AdmissionRule.Refusal, after count: Int) -> any Error {
+        let done = "after \(only == nil ? "importing" : "writing") \(Wording.count(count, "chunk"))"
+        switch refusal {
+        case .leaving:
+            return Failure(
+                .failed, "stopped \(done): this node is being drained, and takes no chunks",
+                hint: "run `quloud node drain --cancel` first")
+        case .storeFault:
+            let problem = context.watch.problem ?? "the store takes no chunks"
+            return Failure(.failed, "stopped \(done): \(problem)", hint: "run the command again once that is fixed")
+        case .full(.capacity):
+            return Failure(
+                .failed, "ran out of space \(done): [holder] capacity is used up",
+                hint: "raise [holder] capacity, and run the command again")
+        case .full(.reserve):
+            let reserve = Wording.bytes(context.settings.reserveFreeBytes)
+            return BlobStoreError(.full, "ran out of space \(done): the last \(reserve) of the disk are kept free")
+        case .full, .crowded: return BlobStoreError(.full, "ran out of space \(done)")
         }
     }
 

@@ -10,7 +10,7 @@ package final class IncomingCopies: Sendable {
     }
 
     private let parts = Mutex<[Part]>([])
-    /// Held from the check of a quota until the copy is in the index.
+    /// Copies are stored one at a time, so that none has to wait for the space promised to another.
     let turn = AsyncLock()
     private static let (countMax, perSenderMax) = (32, 8)
 

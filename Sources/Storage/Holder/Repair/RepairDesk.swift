@@ -15,10 +15,9 @@ package struct RepairDesk: Sendable {
     }
 
     package func probe() async throws -> RepairResponse {
-        let free = try await context.freeBytes()
+        let room = try await context.room(for: token.owner, context.index.usageByMember())
         guard context.watch.problem == nil else { throw RepairRefusal.unavailable }
-        let quota = context.grantLeft(to: token.owner, try await context.index.usageByMember())
-        return .space(max(0, min(free, quota)), label: context.settings.label)
+        return .space(room.forMember, label: context.settings.label)
     }
 
     package func check(_ permits: [RepairPermit], reads: Bool) async throws -> RepairResponse {
@@ -100,46 +99,56 @@ package struct RepairDesk: Sendable {
         try await incoming.turn.lock()
         defer { incoming.turn.unlock() }
         let key = context.keys.holdingKey(chunk: permit.chunk, ownershipKey: request.ownershipKey)
+        let found = try await context.changes.changing([key]) { try await find(request.chunk, as: key) }
+        if let state = found.state { return .copies([state]) }
+        let turn = try await Admission.turn(in: context) { admission in
+            try await admission.decide(size: request.size, for: token.owner, from: .delegate, beside: found.others)
+        }
+        defer { context.promised.redeem(turn.promises) }
+        switch turn.value {
+        case .admit: break
+        case .wait: return .copies([.busy])
+        case .refuse(.full(.quota)): throw RepairRefusal.overQuota
+        case .refuse(.storeFault): throw RepairRefusal.unavailable
+        case .refuse(.full), .refuse(.leaving), .refuse(.crowded): throw RepairRefusal.noSpace
+        }
         let state = try await context.changes.changing([key]) {
             try await keep(sealed, request, as: key, head: permitted)
         }
         return .copies([state])
     }
 
-    private func keep(
-        _ sealed: [UInt8], _ request: StoreRequest, as key: HoldingKey, head: (key: HeadKey, head: [UInt8])?
-    ) async throws -> RepairResponse.CopyState {
-        let all = try await context.index.holdings(of: [request.chunk])[request.chunk, default: []]
+    /// What is here of a chunk, with the answer to the delegate if no new copy is to be written. Needs the key's lock.
+    private func find(
+        _ chunk: ChunkID, as key: HoldingKey
+    ) async throws -> (state: RepairResponse.CopyState?, held: Holding?, others: [Holding]) {
+        let all = try await context.index.holdings(of: [chunk])[chunk, default: []]
         let held = all.first { $0.key == key }
-        if held?.state == .trashed { return .released }
+        var state: RepairResponse.CopyState? = held?.state == .trashed ? .released : nil
         if let held, held.state == .stored, let terms = context.terms(of: held) {
             switch await context.settle(held, terms) {
-            case .sealed: return .stored
-            case .unreadable: return .busy
+            case .sealed: state = .stored
+            case .unreadable: state = .busy
             case .damaged, .missing: break
             }
         }
-        try await requireSpace(for: request, beside: all.filter { $0.key != key })
-        try await write(sealed, request, replacing: held)
+        return (state, held, all.filter { $0.key != key })
+    }
+
+    private func keep(
+        _ sealed: [UInt8], _ request: StoreRequest, as key: HoldingKey, head: (key: HeadKey, head: [UInt8])?
+    ) async throws -> RepairResponse.CopyState {
+        // The owner may have stored or released it during the admission.
+        let found = try await find(request.chunk, as: key)
+        if let state = found.state { return state }
+        try await write(sealed, request, replacing: found.held)
         // Only a new holding, and only where there is no head: a delegate must not displace or unanchor one.
-        if held == nil, let head {
+        if found.held == nil, let head {
             _ = try await context.heads.keep(
                 head.head, for: head.key, vouchedBy: [Voucher(key, of: request.chunk)], replacing: nil,
                 at: context.time.now)
         }
         return .stored
-    }
-
-    private func requireSpace(for request: StoreRequest, beside others: [Holding]) async throws {
-        // The reserve for small chunks beyond a quota is left to the owner, which needs it to forget snapshots.
-        let quota = context.grantLeft(to: token.owner, try await context.index.usageByMember())
-        guard quota >= PromisedRoom.bytes(for: request.size) else { throw RepairRefusal.overQuota }
-        var facts = TicketRule.Facts(
-            node: context.keys.id, address: request.address, attempt: 1, held: nil, isOwn: false, groupTaken: false,
-            otherClaims: others.count, freeBytes: try await context.freeBytes(), now: request.issued)
-        let tag = context.keys.memberTag(token.owner)
-        facts.memberClaims = others.count { $0.memberTag == tag }
-        guard TicketRule.decide(request, facts) == .store else { throw RepairRefusal.noSpace }
     }
 
     private func write(

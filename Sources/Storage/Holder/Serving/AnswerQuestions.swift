@@ -282,8 +282,9 @@ extension AnswerQuestions {
             }
         }
         var profile = context.settings.profile
-        profile.store = context.watch.storeState(isReadable: (context.blobs as? any MeteredStore)?.isReadable == true)
+        profile.store = context.watch.storeState(isReadable: context.metered?.isReadable == true)
         profile.store.bucketMachine = context.settings.profile.store.bucketMachine
+        profile.store.limit = question.sender.flatMap(context.owners.limit)
         return Hello(node: context.keys.id, profile: profile)
             .signed(by: context.keys.identity, request: SHA256.hash(question.request))
     }

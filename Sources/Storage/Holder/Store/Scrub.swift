@@ -97,7 +97,7 @@ package actor Scrub {
             stretch = try await StoreStretch(after: position, limit: count, in: context)
         } catch let error as BlobStoreError where context.budget != nil {
             // A bucket that only refuses the listing still takes and returns blobs.
-            if (context.blobs as? any MeteredStore)?.isReadable != true {
+            if context.metered?.isReadable != true {
                 context.noting(context.watch.isAbsent(error.description, isArchived: error.isArchived))
             }
             gap = error.description

@@ -35,7 +35,7 @@ extension AcceptChunks {
         for own in Dictionary(grouping: candidates, by: \.delivery.token).sorted(by: { $0.key < $1.key }) {
             pace.note(own.value.reduce(0) { $0 + $1.request.size })
         }
-        if let failure { context.note(Note(.chunksRefused, "cannot write chunks for members: \(failure)")) }
+        batch.failure = failure
     }
 
     private enum Fetched: Sendable {

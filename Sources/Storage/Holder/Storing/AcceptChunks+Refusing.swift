@@ -21,4 +21,31 @@ extension AcceptChunks {
             }
         }
     }
+
+    /// Deals with a batch that could not be written. Its tickets come again in any case.
+    func noteFailure(_ error: any Error, saying text: String, in batch: inout Batch) async {
+        let inARow = context.watch.failedToStore()
+        guard (error as? BlobStoreError)?.kind == .full, !batch.admitted.isEmpty else {
+            return report(error, saying: text, inARow: inARow)
+        }
+        if await context.emptyTrashEarly() { return }
+        // Another program may need a member's disk for a moment. An own store's owner waits for it.
+        let patience = context.settings.isOwnStore ? 1 : 3
+        let stored = Set(batch.holdings.map(\.key))
+        for candidate in batch.admitted
+        where candidate.request.node != nil && candidate.delivery.attempt >= patience
+            && !stored.contains(candidate.key)
+        {
+            batch.refused.append((candidate.postbox, candidate.request.chunk))
+            context.owners.note(limit: .disk, of: candidate.member)
+        }
+        if !context.settings.isOwnStore { report(error, saying: text, inARow: inARow) }
+    }
+
+    private func report(_ error: any Error, saying text: String, inARow: Int) {
+        guard let onStoreFailure = context.onStoreFailure else {
+            return context.note(Note(.chunksRefused, "\(text): \(error)"))
+        }
+        onStoreFailure(error, inARow)
+    }
 }

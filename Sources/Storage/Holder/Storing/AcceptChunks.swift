@@ -6,7 +6,6 @@ import QuloudRuntime
 /// receipt, and only then settle the ticket.
 package struct AcceptChunks: Sendable {
     let context: HolderContext
-    private let room = PromisedRoom()
     var pace: TicketPace
     var lastFetchBegan: @Sendable () -> Void = {}
     let grace: StopGrace
@@ -35,6 +34,9 @@ package struct AcceptChunks: Sendable {
         var refused: [(postbox: Postbox, chunk: ChunkID)] = []
         /// Bytes promised to members until this batch is in the index.
         var promised: [NodeID: Int64] = [:]
+        var admitted: [Candidate] = []
+        /// Why some of them were not written.
+        var failure: BlobStoreError?
         /// Chunks stored or vouched for.
         var useful: Int { receipts.count }
     }
@@ -54,15 +56,17 @@ package struct AcceptChunks: Sendable {
         let dropped = batch.done
         do {
             try await context.quotaGroups.learn(Set(candidates.map(\.member)), time: context.time)
-            let toFetch = try await choose(candidates, at: address, into: &batch)
-            await fetch(toFetch, into: &batch)
+            let turn = try await Admission.turn(in: context) { admission in
+                try await choose(candidates, at: address, by: &admission, into: &batch)
+            }
+            batch.promised = turn.promises
+            await fetch(batch.admitted, into: &batch)
         } catch {
             // The index, the disk or the host does not answer: the tickets come again, here or elsewhere.
-            context.note(
-                Note(.chunksRefused, "cannot accept \(Wording.count(candidates.count, "chunk")) from members: \(error)")
-            )
             let left = candidates.map { ($0.delivery, Self.afterFailure) }
-            return Batch(writer: batch.writer, heartbeat: batch.heartbeat, done: dropped, later: left)
+            batch = Batch(writer: batch.writer, heartbeat: batch.heartbeat, done: dropped, later: left)
+            let text = "cannot accept \(Wording.count(candidates.count, "chunk")) from members"
+            await noteFailure(error, saying: text, in: &batch)
         }
         return batch
     }
@@ -95,48 +99,21 @@ package struct AcceptChunks: Sendable {
         return candidates
     }
 
-    /// One batch at a time: what it promises is known to the next.
     private func choose(
-        _ candidates: [Candidate], at address: TicketAddress, into batch: inout Batch
-    ) async throws -> [Candidate] {
-        try await room.turn.lock()
-        defer { room.turn.unlock() }
+        _ candidates: [Candidate], at address: TicketAddress, by admission: inout Admission, into batch: inout Batch
+    ) async throws {
         let holdings = try await context.index.holdings(of: candidates.map(\.request.chunk))
-        // The promises first: what becomes a holding in between is counted twice rather than not at all.
-        let promised = room.bytes
-        let balance = try await context.balance()
-        var free = (balance ?? 0) - promised.values.reduce(0, +)
-        var usage = try await context.index.usageByMember()
-        var toFetch: [Candidate] = []
         var fetchedFor: [HoldingKey: Postbox] = [:]
         for candidate in candidates {
             let all = holdings[candidate.request.chunk, default: []]
-            let held = all.first { $0.key == candidate.key }
-            let others = all.filter { $0.key != candidate.key }
-            var facts = try await facts(candidate, at: address, held: held, others: others.count, free: free)
-            let tags = context.quotaTags(of: candidate.member)
-            facts.memberClaims = others.count { $0.memberTag.map(tags.contains) == true }
-            facts.grantLeft =
-                context.grantLeft(to: candidate.member, usage) - promised[candidate.member, default: 0]
-                - batch.promised[candidate.member, default: 0]
-            // Promises may be counted twice, so only what is certain leads to a deletion or a refusal.
-            var certain = facts
-            certain.freeBytes += promised.values.reduce(0, +)
-            certain.grantLeft += promised[candidate.member, default: 0]
-            if balance != nil, fetchedFor[candidate.key] == nil {
-                let freed = try await context.makeRoom(for: candidate.request, of: tags, certain)
-                facts.add(freed)
-                certain.add(freed)
-                free = facts.freeBytes
-                if freed.own > 0 { usage = try await context.index.usageByMember() }
-            }
+            let facts = try await facts(candidate, at: address, held: all.first { $0.key == candidate.key })
             switch TicketRule.decide(candidate.request, facts) {
             case .store where fetchedFor[candidate.key] == nil:
-                fetchedFor[candidate.key] = candidate.postbox
-                let size = PromisedRoom.bytes(for: candidate.request.size)
-                free -= size
-                batch.promised[candidate.member, default: 0] += size
-                toFetch.append(candidate)
+                let others = all.filter { $0.key != candidate.key }
+                let decision = try await admission.decide(
+                    size: candidate.request.size, for: candidate.member, from: .owner, beside: others)
+                if decision == .admit { fetchedFor[candidate.key] = candidate.postbox }
+                follow(decision, on: candidate, facts, in: &batch)
             case .store where fetchedFor[candidate.key] != candidate.postbox && facts.attempt < TicketRule.attemptsMax:
                 // Each run needs its own receipt, and the earlier one may have been killed with the bytes.
                 batch.later.append((candidate.delivery, .later(.milliseconds(300))))
@@ -144,13 +121,6 @@ package struct AcceptChunks: Sendable {
             case .drop(let reason):
                 context.counters.drop(reason)
                 batch.done.append(candidate.delivery)
-            case .leave(let reason) where reason.isOfSpace && balance != nil && candidate.request.node != nil:
-                if TicketRule.decide(candidate.request, certain) == .store, facts.attempt < TicketRule.attemptsMax {
-                    batch.later.append((candidate.delivery, .later(.milliseconds(300))))
-                } else {
-                    batch.refused.append((candidate.postbox, candidate.request.chunk))
-                    leave(candidate, reason, facts, in: &batch)
-                }
             case .leave(let reason): leave(candidate, reason, facts, in: &batch)
             case .resend(let fillsSlot):
                 // Once per owner's run is enough: later bounces of the same ticket do not repeat it.
@@ -172,12 +142,25 @@ package struct AcceptChunks: Sendable {
                 }
             }
         }
-        room.promise(batch.promised)
-        return toFetch
+    }
+
+    private func follow(
+        _ decision: AdmissionRule.Decision, on candidate: Candidate, _ facts: TicketRule.Facts, in batch: inout Batch
+    ) {
+        let isAddressed = candidate.request.node != nil
+        switch decision {
+        case .admit: batch.admitted.append(candidate)
+        case .wait where isAddressed && facts.attempt < TicketRule.attemptsMax:
+            batch.later.append((candidate.delivery, .later(.milliseconds(300))))
+        case .wait(let limit), .refuse(.full(let limit)):
+            if isAddressed { batch.refused.append((candidate.postbox, candidate.request.chunk)) }
+            leave(candidate, TicketRule.Reason(.full(limit)), facts, in: &batch)
+        case .refuse(let refusal): leave(candidate, TicketRule.Reason(refusal), facts, in: &batch)
+        }
     }
 
     private func facts(
-        _ candidate: Candidate, at address: TicketAddress, held: Holding?, others: Int, free: Int64
+        _ candidate: Candidate, at address: TicketAddress, held: Holding?
     ) async throws -> TicketRule.Facts {
         let request = candidate.request
         let terms = try? held.map { try HoldingTerms.open($0.sealedTerms[...], by: context.keys, key: $0.key) }
@@ -188,7 +171,7 @@ package struct AcceptChunks: Sendable {
         var facts = TicketRule.Facts(
             node: context.keys.id, address: address, attempt: candidate.delivery.attempt,
             held: held.map { ($0.state, terms?.slot ?? -1) }, isOwn: await context.isOwn(request.mailbox),
-            groupTaken: groupTaken, otherClaims: others, freeBytes: free, now: context.time.now)
+            groupTaken: groupTaken, now: context.time.now)
         facts.isLeaving = context.departure.end != nil
         return facts
     }
@@ -209,19 +192,21 @@ package struct AcceptChunks: Sendable {
 
     /// The pack, then the index, then the receipts, then the tickets: in this order and no other.
     func finish(_ batch: Batch) async {
-        defer { room.redeem(batch.promised) }
+        var batch = batch
+        defer { context.promised.redeem(batch.promised) }
         var unsent = Set(batch.done.map(\.token))
         do {
             try await keep(batch)
             unsent = await send(batch.receipts)
+            if let failure = batch.failure {
+                await noteFailure(failure, saying: "cannot write chunks for members", in: &batch)
+            }
         } catch {
-            context.note(
-                Note(
-                    .chunksRefused, "cannot store \(Wording.count(batch.holdings.count, "chunk")) for members: \(error)"
-                )
-            )
+            let text = "cannot store \(Wording.count(batch.holdings.count, "chunk")) for members"
+            batch.holdings = []
+            await noteFailure(error, saying: text, in: &batch)
         }
-        await grace.limit { [unsent] in await settle(batch, unsent: unsent) }
+        await grace.limit { [batch, unsent] in await settle(batch, unsent: unsent) }
     }
 
     /// - Parameter unsent: tokens of the deliveries whose receipts did not go out.
@@ -244,10 +229,10 @@ package struct AcceptChunks: Sendable {
     }
 
     private func keep(_ batch: Batch) async throws {
-
         try await context.changes.changing(Set(batch.holdings.map(\.key))) {
             try await batch.writer.commit(batch.holdings)
         }
+        if !batch.holdings.isEmpty { context.watch.stored() }
         context.counters.update {
             $0.stored += batch.holdings.count
             $0.storedBytes += batch.holdings.reduce(0) { $0 + Int64($1.size) }

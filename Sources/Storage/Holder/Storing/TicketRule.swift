@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudCrypto
 import QuloudRuntime
 
-/// What a holder does with a store request: pure.
+/// What a holder does with a store request: pure. Whether it has space for a new chunk is `AdmissionRule`'s matter.
 package enum TicketRule {
     package struct Facts: Sendable {
         package var node: NodeID
@@ -15,18 +15,11 @@ package enum TicketRule {
         /// The node vouches for nothing any more that owners are to have elsewhere.
         package var isLeaving = false
         package var groupTaken: Bool
-        /// Other owners for whom this chunk is held.
-        package var otherClaims: Int
-        /// Of them, those of the member who asks.
-        package var memberClaims = 0
-        package var freeBytes: Int64
-        /// What the member who asks may still fill; below zero when it has more than it may.
-        package var grantLeft: Int64 = .max / 2
         package var now: Timestamp
 
         package init(
             node: NodeID, address: TicketAddress, attempt: Int, held: (state: Holding.State, slot: Int)?,
-            isOwn: Bool, groupTaken: Bool, otherClaims: Int = 0, freeBytes: Int64, now: Timestamp
+            isOwn: Bool, groupTaken: Bool, now: Timestamp
         ) {
             self.node = node
             self.address = address
@@ -34,8 +27,6 @@ package enum TicketRule {
             self.held = held
             self.isOwn = isOwn
             self.groupTaken = groupTaken
-            self.otherClaims = otherClaims
-            self.freeBytes = freeBytes
             self.now = now
         }
     }
@@ -50,14 +41,18 @@ package enum TicketRule {
         case full = "no room"
         case granted = "beyond the member's quota"
 
-        var isOfSpace: Bool { self == .full || self == .granted }
+        init(_ refusal: AdmissionRule.Refusal) {
+            switch refusal {
+            case .leaving: self = .leaving
+            case .crowded: self = .crowded
+            case .full(.quota): self = .granted
+            case .full, .storeFault: self = .full
+            }
+        }
     }
 
-    /// Small chunks are taken beyond a grant, up to so much in all.
-    static let smallSizeMax = Limits.smallChunkSizeMax
-    private static let smallReserve: Int64 = 8 << 20
-
     package enum Decision: Sendable, Equatable {
+        /// If it is admitted.
         case store
         /// Held already: send the receipt again. The slot is filled by it only if it is the same one.
         case resend(fillsSlot: Bool)
@@ -85,24 +80,7 @@ package enum TicketRule {
         }
         // Whoever asks this very node knows what counts of what is here.
         if facts.groupTaken, request.node == nil { return .leave(.group) }
-        if facts.otherClaims >= Limits.claimsPerChunkMax || facts.memberClaims >= Limits.claimsPerMemberMax {
-            return .leave(.crowded)
-        }
-        if spaceShortfall(for: request, facts) > 0 { return .leave(.full) }
-        if quotaShortfall(for: request, facts) > 0 { return .leave(.granted) }
         return .store
-    }
-
-    /// The bytes that the store lacks for a chunk, if positive.
-    static func spaceShortfall(for request: StoreRequest, _ facts: Facts) -> Int64 {
-        Int64(request.size) + 4096 - facts.freeBytes
-    }
-
-    /// The same for the member's quota.
-    static func quotaShortfall(for request: StoreRequest, _ facts: Facts) -> Int64 {
-        // Whoever is to forget something has to store a list without it first.
-        let reserve = request.size <= smallSizeMax ? smallReserve : 0
-        return Int64(request.size) + 4096 - reserve - min(facts.grantLeft, .max / 2)
     }
 
     /// How a ticket that this node leaves is settled: one addressed to it alone is done with, one in a lane comes to

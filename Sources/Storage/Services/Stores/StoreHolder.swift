@@ -18,8 +18,6 @@ final class StoreHolder: AttachedStore {
     private let accepting: Task<Void, Never>
 
     private static let leastReserve: Int64 = 4 << 20
-    /// With less room than this, the trash is emptied early.
-    private static let scarce: Int64 = 128 << 20
 
     /// - Parameter sharesDisk: other programs need its disk, so more of it is kept free.
     init(
@@ -30,18 +28,26 @@ final class StoreHolder: AttachedStore {
         let member = owner.ownNode ?? keys.id
         let queues = LocalQueues(member: member, time: owner.time)
         let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
-        let notes = StoreNotes(store, blobs: blobs, queues: queues, note: note)
         let isClosed = Latest(false)
         reserve = sharesDisk ? 1 << 30 : 64 << 20
         heads = StoreHeads(on: medium) { note(Note(.ownStoreFailed, subject: "store \(store.name)", $0)) }
+        var settings = Self.settings(on: medium, reserve: reserve)
+        settings.emptiesTrashEarly = writeObstacle == nil
         let context = HolderContext(
             keys: keys, index: index, heads: heads, blobs: blobs, fabric: queues, time: owner.clock,
-            entropy: owner.entropy, settings: Self.settings(on: medium, reserve: reserve), isOwn: { _ in false },
-            note: notes.take)
+            entropy: owner.entropy, settings: settings, isOwn: { _ in false },
+            onStoreFailure: { error, inARow in
+                // A line may be down for a minute. A disk that fails once will fail again.
+                if store.site.isBucket, error is BlobStoreError, inARow < 3 { return }
+                queues.failUploads(FabricError(.failed, "\(error)"))
+            },
+            note: { said in
+                let subject = ["", "store"].contains(said.subject) ? "" : ", \(said.subject)"
+                note(Note(said.event, subject: "store \(store.name)\(subject)", said.text))
+            })
         context.owners.note(.own, of: member)
         var local = LocalFabric(
             network: EmptyNetwork(time: owner.time), queues: queues, disk: AnswerQuestions(context), member: member)
-        if writeObstacle == nil { local.prepare = { await Self.makeRoom(in: context) } }
         local.obstacle = {
             (isClosed.value ? "it is no longer there" : context.watch.problem).map { FabricError(.failed, $0) }
         }
@@ -98,16 +104,9 @@ final class StoreHolder: AttachedStore {
     private func countReserveUsers(_ change: Int) {
         reserveUsers.update { users in
             users += change
-            context.liveSettings.set(Self.settings(on: medium, reserve: users > 0 ? Self.leastReserve : reserve))
+            let kept = users > 0 ? Self.leastReserve : reserve
+            context.liveSettings.update { $0.reserveFreeBytes = kept }
         }
-    }
-
-    /// What fails here fails again when the chunks are stored, and is reported then.
-    private static func makeRoom(in context: HolderContext) async {
-        guard let usage = try? await context.index.usage(), usage.trashedChunks > 0,
-            let free = try? await context.freeBytes(), free < scarce
-        else { return }
-        _ = try? await ExpireLeases(context).emptyTrash(early: context.settings.trash + .seconds(1))
     }
 
     private static func settings(on medium: any StoreMedium, reserve: Int64) -> HolderSettings {
@@ -116,32 +115,11 @@ final class StoreHolder: AttachedStore {
         settings.leaseMax = OwnStore.lease
         settings.capacityBytes = 1 << 60
         settings.reserveFreeBytes = reserve
+        guard medium is any BucketMedium else { return settings }
         // A bucket takes a while to confirm each object, and the line would stand idle meanwhile.
-        if medium is any BucketMedium { settings.commitsMax = 3 }
+        settings.commitsMax = 3
+        settings.hangsAfter = nil
         return settings
-    }
-}
-
-/// Turns what a holder says into words about an own store, and ends uploads that the store keeps failing.
-private struct StoreNotes: Sendable {
-    private let store: OwnStore
-    private let blobs: StoreBlobs
-    private let queues: LocalQueues
-    private let note: @Sendable (Note) -> Void
-
-    init(_ store: OwnStore, blobs: StoreBlobs, queues: LocalQueues, note: @escaping @Sendable (Note) -> Void) {
-        (self.store, self.blobs, self.queues, self.note) = (store, blobs, queues, note)
-    }
-
-    @Sendable func take(_ said: Note) {
-        guard said.event == .chunksRefused else {
-            let subject = ["", "store"].contains(said.subject) ? "" : ", \(said.subject)"
-            return note(Note(said.event, subject: "store \(store.name)\(subject)", said.text))
-        }
-        // A line may be down for a minute. A disk that fails once will fail again.
-        let failures = blobs.failures.value
-        guard !store.site.isBucket || !(1...2).contains(failures.count) else { return }
-        queues.failUploads(FabricError(.failed, failures.last?.description ?? said.text))
     }
 }
 

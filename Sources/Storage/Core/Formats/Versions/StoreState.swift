@@ -10,7 +10,28 @@ package struct StoreState: Sendable, Equatable {
         case unusable = 2
     }
 
+    /// Why the store is not working.
+    package enum Fault: UInt8, Sendable, CaseIterable {
+        case hung = 1
+        case absent, unwritable, unreadable, missingFiles
+
+        /// For the holder's owners.
+        package var text: String {
+            switch self {
+            case .hung: "its disk does not respond"
+            case .absent: "its disk or bucket is not available"
+            case .unwritable: "its disk is read-only, or has failed a write"
+            case .unreadable: "its disk cannot be read"
+            case .missingFiles: "many files are missing from its store"
+            }
+        }
+    }
+
     package var condition = Condition.working
+    /// Nil from holders before 0.5.
+    package var fault: Fault?
+    /// What keeps the holder from taking more from the owner that asked; nil from holders before 0.5.
+    package var limit: SpaceLimit?
     /// When the holder last found that many blobs had vanished at once.
     package var lossAt: Timestamp?
     /// For a bucket, which only its node can open: identifies the machine that the node runs on.
@@ -25,7 +46,9 @@ package struct StoreState: Sendable, Equatable {
         writer.put(condition.rawValue)
         writer.put(lossAt ?? Timestamp(milliseconds: 0))
         writer.put(bucketMachine ?? Bytes32())
-        if isArchived { writer.put(UInt8(1)) }
+        var optional: [UInt8] = [isArchived ? 1 : 0, fault?.rawValue ?? 0, limit?.rawValue ?? 0]
+        while optional.last == 0 { optional.removeLast() }
+        for byte in optional { writer.put(byte) }
         return writer.bytes
     }
 
@@ -37,5 +60,7 @@ package struct StoreState: Sendable, Equatable {
         lossAt = loss.milliseconds == 0 ? nil : loss
         bucketMachine = machine == Bytes32() ? nil : machine
         if reader.remaining > 0 { isArchived = try reader.integer(UInt8.self) & 1 == 1 }
+        if reader.remaining > 0 { fault = Fault(rawValue: try reader.integer()) }
+        if reader.remaining > 0 { limit = SpaceLimit(rawValue: try reader.integer()) }
     }
 }
