@@ -47,6 +47,8 @@ package final class InMemoryBlobStore: BlobStore {
     private let state = Mutex(State())
     private let totalBytes: Int64
     package let appends: Bool
+    /// Makes writes slow, or has them hang.
+    package let beforeCommit = Latest<@Sendable () async -> Void>({})
 
     /// - Parameter totalBytes: a batch that would exceed it throws `.full` and stores nothing.
     package init(totalBytes: Int64 = 1 << 40, appends: Bool = true) {
@@ -56,7 +58,8 @@ package final class InMemoryBlobStore: BlobStore {
     package func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
         CollectedWrites { () throws(BlobStoreError) in
             try self.admit()
-        } put: { (writes) throws(BlobStoreError) in
+        } put: { (writes) async throws(BlobStoreError) in
+            await self.beforeCommit.value()
             try self.store(writes, in: pack, isNew: isNew)
         }
     }
