@@ -17,7 +17,7 @@ struct BrokerLimitTests {
             binary, jetStream: false,
             extra: "jetstream { store_dir: \"\(folder.path)/store\", limits { max_ack_pending: 10000 } }",
             folder: folder)
-        let owner = try await JetStreamOwnerFabric.connect(to: NATSSettings(urls: [await server.url]), as: .test(1))
+        let owner = try await JetStreamRelay.connect(to: NATSSettings(urls: [await server.url]), as: .test(1))
         let error = try #require(await fabricFailure { try await owner.open(.numbered(1)) })
         #expect(error.kind == .unsuitable)
         #expect(error.description.contains("raise max_ack_pending") && error.description.contains("50000"), "\(error)")
@@ -30,7 +30,7 @@ struct BrokerLimitTests {
         let server = try await NATSServerProcess.start(binary, extra: "max_subscriptions: 4")
         let broker = NATSSettings(urls: [await server.url])
         let error = try #require(
-            await fabricFailure { try await JetStreamOwnerFabric.connect(to: broker, as: .test(1)) })
+            await fabricFailure { try await JetStreamRelay.connect(to: broker, as: .test(1)) })
         #expect(error.kind == .unsuitable && error.description.contains("raise max_subscriptions"), "\(error)")
         await server.stop()
     }

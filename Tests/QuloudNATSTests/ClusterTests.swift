@@ -11,7 +11,7 @@ import Testing
 struct ClusterTests {
     private static let streams = ["QULOUD_DATA", "QULOUD_TICKETS", "QULOUD_ACKS"]
 
-    private static func copies(of owner: JetStreamOwnerFabric) async throws -> [Int] {
+    private static func copies(of owner: JetStreamRelay) async throws -> [Int] {
         var copies: [Int] = []
         for stream in streams { copies.append(try await owner.link.jetStream.streamInfo(stream).config.replicas) }
         return copies
@@ -20,7 +20,7 @@ struct ClusterTests {
     @Test(arguments: NATSServers.all)
     func anOwnerInTheMinorityTakesNoHolderForOffline(_ binary: String) async throws {
         let brokers = try await NATSCluster.start(binary)
-        let owner = try await JetStreamOwnerFabric.connect(to: NATSSettings(urls: [brokers.urls[0]]), as: .test(1))
+        let owner = try await JetStreamRelay.connect(to: NATSSettings(urls: [brokers.urls[0]]), as: .test(1))
         for server in brokers.servers.dropFirst() { await server.kill() }
         // A leader takes some seconds to notice that it is alone.
         while (try? await owner.link.jetStream.accountInfo()) != nil { try await Task.sleep(for: .milliseconds(500)) }
@@ -36,18 +36,22 @@ struct ClusterTests {
     @Test(arguments: NATSServers.all)
     func uploadsContinueWhenAServerIsKilled(_ binary: String) async throws {
         let brokers = try await NATSCluster.start(binary)
-        let owner = try await JetStreamOwnerFabric.connect(
+        let owner = try await JetStreamRelay.connect(
             to: NATSSettings(urls: brokers.urls, reconnectWait: .milliseconds(100)), as: .test(1))
         #expect(try await Self.copies(of: owner) == [3, 3, 3])
-        let patient = PatientFabric(
-            owner, watch: BrokerWatch(), time: TestTime(), patience: .seconds(120))
-        try await patient.open(.numbered(1))
+        let patient = BrokerWait(BrokerWatch(), time: TestTime(), patience: .seconds(120))
+        try await patient.retrying { () throws(FabricError) in try await owner.open(.numbered(1)) }
         let entropy = SeededEntropy(seed: 3)
         for number in 0..<60 {
             if number == 20 { await brokers.servers[1].kill() }
             let bytes = entropy.bytes(20_000)
-            try await patient.publish(bytes, as: SealedChunk.id(of: bytes), in: .numbered(1))
-            #expect(try await patient.has(SealedChunk.id(of: bytes), in: .numbered(1)))
+            try await patient.uploading(probing: owner) { () throws(FabricError) in
+                try await owner.publish(bytes, as: SealedChunk.id(of: bytes), in: .numbered(1))
+            }
+            let isThere = try await patient.retrying { () throws(FabricError) in
+                try await owner.has(SealedChunk.id(of: bytes), in: .numbered(1))
+            }
+            #expect(isThere)
         }
         await owner.shutDown()
         await brokers.stop()

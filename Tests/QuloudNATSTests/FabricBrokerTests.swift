@@ -27,7 +27,7 @@ struct FabricBrokerTests {
     func brokerWithoutJetStreamIsUnsuitable(_ binary: String) async throws {
         let server = try await NATSServerProcess.start(binary, jetStream: false)
         let error = await fabricFailure {
-            try await JetStreamOwnerFabric.connect(to: await Self.settings(server), as: .test(1))
+            try await JetStreamRelay.connect(to: await Self.settings(server), as: .test(1))
         }
         #expect(error?.kind == .unsuitable)
         #expect(error?.description.contains("JetStream is not enabled") == true)
@@ -48,7 +48,7 @@ struct FabricBrokerTests {
     @Test func absentBrokerIsUnreachable() async throws {
         let port = try NATSServerProcess.freePort()
         let error = await fabricFailure {
-            try await JetStreamOwnerFabric.connect(to: NATSSettings(urls: ["nats://127.0.0.1:\(port)"]), as: .test(1))
+            try await JetStreamRelay.connect(to: NATSSettings(urls: ["nats://127.0.0.1:\(port)"]), as: .test(1))
         }
         #expect(error?.kind == .unreachable)
     }
@@ -59,7 +59,7 @@ struct FabricBrokerTests {
         let connection = try await NATSConnection.connect(await Self.settings(server))
         _ = try await JetStream(connection).ensureStream(StreamConfig(name: "QULOUD_DATA", subjects: ["other.>"]))
         let error = await fabricFailure {
-            try await JetStreamOwnerFabric.connect(to: await Self.settings(server), as: .test(1))
+            try await JetStreamRelay.connect(to: await Self.settings(server), as: .test(1))
         }
         #expect(error?.kind == .unsuitable)
         #expect(error?.description.contains("QULOUD_DATA") == true)
@@ -75,7 +75,7 @@ struct FabricBrokerTests {
         (stream.maxAge, stream.replicas) = (3_600_000_000_000, 1)
         _ = try await JetStream(connection).ensureStream(stream)
         let notes = Mutex<[Note]>([])
-        let other = try await JetStreamOwnerFabric.connect(to: await Self.settings(server), as: .test(1)) { note in
+        let other = try await JetStreamRelay.connect(to: await Self.settings(server), as: .test(1)) { note in
             notes.withLock { $0.append(note) }
         }
         #expect(notes.withLock { $0.map(\.subject) } == ["QULOUD_DATA"])
@@ -113,7 +113,7 @@ struct FabricBrokerTests {
                   { user: shut, password: pw, permissions: { publish: ["$JS.API.STREAM.INFO.>"], subscribe: ["_INBOX.>"] } }
                 ] }
                 """)
-        let owner = try await JetStreamOwnerFabric.connect(to: await Self.settings(server, user: "admin"), as: .test(1))
+        let owner = try await JetStreamRelay.connect(to: await Self.settings(server, user: "admin"), as: .test(1))
         let helper = try await JetStreamHolderFabric.connect(
             to: await Self.settings(server, user: "admin"), as: .test(1))
         _ = try await helper.waiting(for: .numbered(1))
@@ -156,8 +156,8 @@ struct FabricBrokerTests {
                   { user: friend, password: pw, permissions: { publish: { deny: ["$JS.API.STREAM.PURGE.>"] } } }
                 ] }
                 """)
-        let admin = try await JetStreamOwnerFabric.connect(to: await Self.settings(server, user: "admin"), as: .test(1))
-        let owner = try await JetStreamOwnerFabric.connect(
+        let admin = try await JetStreamRelay.connect(to: await Self.settings(server, user: "admin"), as: .test(1))
+        let owner = try await JetStreamRelay.connect(
             to: await Self.settings(server, user: "friend"), as: .test(1))
         try await owner.open(.numbered(1))
         for isFreed in [false, true] {
@@ -256,7 +256,7 @@ struct FabricBrokerTests {
             "QULOUD_DATA", FabricConsumers.freeing(bench.owner.member).name
         ).ackPending == 0 {}
         await bench.owner.shutDown()
-        let successor = try await JetStreamOwnerFabric.connect(to: await Self.settings(bench.server), as: .test(1))
+        let successor = try await JetStreamRelay.connect(to: await Self.settings(bench.server), as: .test(1))
         try await successor.open(.numbered(1))
         await successor.free([id], in: .numbered(1))
         while try await successor.has(id, in: .numbered(1)) {}

@@ -21,7 +21,7 @@ struct FabricConformanceTests {
 /// A broker, an owner's fabric and two holders' on it.
 struct FabricBench {
     let server: NATSServerProcess
-    let owner: JetStreamOwnerFabric
+    let owner: JetStreamRelay
     let holders: [JetStreamHolderFabric]
 
     init(

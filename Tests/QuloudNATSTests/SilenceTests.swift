@@ -19,7 +19,7 @@ struct SilenceTests {
 
     @Test func silenceEndsRequestsAndTheConnectionsComeBack() async throws {
         try await withLine { proxy, broker in
-            let owner = try await JetStreamOwnerFabric.connect(to: broker, as: .test(1))
+            let owner = try await JetStreamRelay.connect(to: broker, as: .test(1))
             let reading = owner.asking.core.socket.withLock { $0 }?.reading
             #expect((reading?.received ?? 0) > 0)
             #expect(owner.connection.clientIP == "127.0.0.1")
@@ -81,7 +81,7 @@ struct SilenceTests {
     @Test func ticketsForOtherHoldersCostNoLookAtTheLanes() async throws {
         try await withLine { proxy, broker in
             let holder = try await JetStreamHolderFabric.connect(to: broker, as: .test(2))
-            let owner = try await JetStreamOwnerFabric.connect(to: broker, as: .test(1))
+            let owner = try await JetStreamRelay.connect(to: broker, as: .test(1))
             _ = try await holder.waiting(for: holder.member)
             try await owner.publish([Ticket(address: .node(.numbered(7)), chunk: .numbered(1), request: [3])])
             await owner.shutDown()

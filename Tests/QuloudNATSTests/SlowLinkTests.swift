@@ -21,12 +21,12 @@ struct SlowLinkTests {
     /// A server, the line to it, and an owner and a holder behind the line.
     private static func over(
         _ line: LinkProxy.Line, _ binary: String, _ settings: FabricSettings = FabricSettings(),
-        _ body: (LinkProxy, JetStreamOwnerFabric, JetStreamHolderFabric) async throws -> Void
+        _ body: (LinkProxy, JetStreamRelay, JetStreamHolderFabric) async throws -> Void
     ) async throws {
         let server = try await NATSServerProcess.start(binary, extra: "write_deadline: \"60s\"")
         let proxy = try LinkProxy(to: await server.port)
         let broker = NATSSettings(urls: [proxy.url], reconnectWait: .milliseconds(50))
-        let owner = try await JetStreamOwnerFabric.connect(to: broker, as: .test(1), settings: settings)
+        let owner = try await JetStreamRelay.connect(to: broker, as: .test(1), settings: settings)
         let holder = try await JetStreamHolderFabric.connect(to: broker, as: .test(1), settings: settings)
         try await owner.open(.numbered(1))
         proxy.set { $0 = line }
@@ -130,9 +130,14 @@ struct SlowLinkTests {
             proxy.cut()
             proxy.set { $0.isBlackHole = false }
             // What comes back may be cut off again while the line loses so much: whoever publishes is as patient as owners are.
-            let patient = PatientFabric(owner, watch: BrokerWatch(), time: TestTime(), patience: .seconds(120))
-            try await patient.publish(other.bytes, as: other.id, in: .numbered(1))
-            #expect(try await patient.has(other.id, in: .numbered(1)))
+            let patient = BrokerWait(BrokerWatch(), time: TestTime(), patience: .seconds(120))
+            try await patient.uploading(probing: owner) { () throws(FabricError) in
+                try await owner.publish(other.bytes, as: other.id, in: .numbered(1))
+            }
+            let isThere = try await patient.retrying { () throws(FabricError) in
+                try await owner.has(other.id, in: .numbered(1))
+            }
+            #expect(isThere)
         }
     }
 

@@ -32,7 +32,7 @@ struct UnableBrokerTests {
         let server = try await NATSServerProcess.start(
             binary, jetStream: false,
             extra: "jetstream { store_dir: \"\(folder.path)/small\", max_file_store: 3000000 }", folder: folder)
-        let owner = try await JetStreamOwnerFabric.connect(
+        let owner = try await JetStreamRelay.connect(
             to: NATSSettings(urls: [await server.url], reconnectWait: .milliseconds(50)), as: .test(1))
         try await owner.open(.numbered(1))
         let entropy = SeededEntropy(seed: 7)

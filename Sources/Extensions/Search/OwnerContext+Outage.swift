@@ -15,7 +15,7 @@ extension OwnerContext {
             group.addTask { [self] in
                 repeat {
                     try await time.sleep(for: .seconds(5))
-                } while try await !fabric.isBrokerAway(for: .seconds(15), on: time)
+                } while try await !client.isBrokerAway(for: .seconds(15))
                 return nil
             }
             defer { group.cancelAll() }

@@ -6,12 +6,12 @@ import Synchronization
 package struct PeerClient: Sendable {
     package typealias Request = @Sendable (RequestContext) throws -> [UInt8]
 
-    private let fabric: any Asking
+    private let fabric: any Asking & Broadcast
     private let clock: any TimeSource
     private let entropy: any Entropy
 
     /// - Parameter clock: stamps the requests.
-    package init(_ fabric: any Asking, clock: any TimeSource, entropy: any Entropy) {
+    package init(_ fabric: any Asking & Broadcast, clock: any TimeSource, entropy: any Entropy) {
         self.fabric = fabric
         self.clock = clock
         self.entropy = entropy

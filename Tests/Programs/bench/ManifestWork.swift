@@ -18,7 +18,7 @@ struct ManifestWork {
     private func context(_ catalog: SQLiteOwnerCatalog) throws -> OwnerContext {
         let root = SecretBytes(copying: [UInt8](repeating: 1, count: OwnerKeys.rootCount))
         return OwnerContext(
-            keys: try OwnerKeys(root: root), catalog: catalog, fabric: ConnectionSlot<any OwnerFabric>(),
+            keys: try OwnerKeys(root: root), catalog: catalog, broker: BrokerChannel(in: ConnectionSlot()),
             time: SystemTime(),
             entropy: SystemEntropy(), settings: OwnerSettings(), ownNode: nil)
     }

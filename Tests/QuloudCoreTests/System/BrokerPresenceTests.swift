@@ -5,20 +5,30 @@ import QuloudTestKit
 import Testing
 
 @Suite struct BrokerPresenceTests {
+    private func context(_ slot: ConnectionSlot<any Relay>, _ time: ManualTime, patience: Duration = .seconds(600))
+        throws -> OwnerContext
+    {
+        var settings = OwnerSettings()
+        settings.brokerPatience = patience
+        return OwnerContext(
+            keys: try Fixture.owner(), catalog: InMemoryOwnerCatalog(), broker: BrokerChannel(in: slot), time: time,
+            entropy: SeededEntropy(seed: 1), settings: settings, ownNode: nil)
+    }
+
     @Test(arguments: [
         (FabricError(.unreachable, ""), true), (FabricError(.unable, ""), true), (.notConnected, true),
         (FabricError(.denied, ""), false), (FabricError(.occupied, ""), false), (FabricError(.failed, ""), false),
     ])
     func onlyAnOutageCountsAsAway(error: FabricError, isAway: Bool) async throws {
-        let fabric = ConnectionSlot<any OwnerFabric>(absence: error)
-        #expect(try await fabric.isBrokerAway(for: .seconds(20), on: ManualTime()) == isAway)
+        let client = try context(ConnectionSlot(absence: error), ManualTime(), patience: .zero).client
+        #expect(try await client.isBrokerAway(for: .seconds(20)) == isAway)
     }
 
     @Test func anotherErrorDoesNotAnnounceTheBrokersReturn() async throws {
         let time = ManualTime()
-        let slot = ConnectionSlot<any OwnerFabric>(absence: FabricError(.unreachable, "away"))
-        let watch = BrokerWatch()
-        let patient = PatientFabric(slot, watch: watch, time: time, patience: .seconds(600))
+        let slot = ConnectionSlot<any Relay>(absence: FabricError(.unreachable, "away"))
+        let context = try context(slot, time)
+        let (patient, watch) = (context.client, context.broker)
         let asking = Task { try await patient.brokerTime() }
         await time.waitForSleepers(1)
         slot.set(.failure(FabricError(.failed, "cancelled")))
@@ -36,9 +46,9 @@ import Testing
         let serving = Task { try await fabric.holder().serve(as: .numbered(1)) { _ in [1] } }
         defer { serving.cancel() }
         await fabric.waitUntilServing([.numbered(1)])
-        let slot = ConnectionSlot<any OwnerFabric>(absence: FabricError(.unreachable, "away"))
-        let watch = BrokerWatch()
-        let patient = PatientFabric(slot, watch: watch, time: time, patience: .seconds(600))
+        let slot = ConnectionSlot<any Relay>(absence: FabricError(.unreachable, "away"))
+        let context = try context(slot, time)
+        let (patient, watch) = (context.client, context.broker)
         let answered = Promise<Void>()
         let asking = Task {
             try await patient.askAll(

@@ -79,15 +79,20 @@ import Testing
         rules.hurries = false
         let fabric = SimulatedFabric(time: time, rules: rules)
         defer { fabric.close() }
-        let patient = PatientFabric(fabric.owner(), watch: BrokerWatch(), time: time, patience: .seconds(600))
-        try await patient.open(.numbered(1))
-        let call = Task { try await patient.receipts(in: .numbered(1), limit: 1, wait: .seconds(1000)) }
+        let relay = fabric.owner()
+        let patient = BrokerWait(BrokerWatch(), time: time, patience: .seconds(600))
+        try await patient.retrying { () throws(FabricError) in try await relay.open(.numbered(1)) }
+        let call = Task {
+            try await patient.retrying { () throws(FabricError) in
+                try await relay.receipts(in: .numbered(1), limit: 1, wait: .seconds(1000))
+            }
+        }
         for _ in 0..<row.outages {
             try await time.sleep(for: .seconds(row.secondsUp))
             fabric.setReachable(false)
             try await time.sleep(for: .seconds(5))
             fabric.setReachable(true)
-            _ = try await patient.brokerTime()
+            _ = try await patient.retrying { () throws(FabricError) in try await relay.brokerTime() }
         }
         let wentOn = (try? await call.value) != nil
         #expect(wentOn == row.goesOn)
@@ -98,16 +103,19 @@ import Testing
         let time = ManualTime()
         let fabric = SimulatedFabric(time: time)
         let watch = BrokerWatch()
-        let patient = PatientFabric(fabric.owner(), watch: watch, time: time, patience: .seconds(600))
+        let relay = fabric.owner()
+        let patient = BrokerWait(watch, time: time, patience: .seconds(600))
         let mailbox = MailboxID.numbered(1)
         await #expect(throws: FabricError(.nobody, "ask node \(NodeID.numbered(7).short) to prove: nobody listens")) {
-            try await patient.ask(.numbered(7), .prove, timeout: .seconds(1)) { _ in [] }
+            try await patient.retrying { () throws(FabricError) in
+                try await relay.ask(.numbered(7), .prove, timeout: .seconds(1)) { _ in [] }
+            }
         }
         #expect(!watch.isInTrouble)
         fabric.setReachable(false)
         let told = Shared<[Note]>([])
         _ = watch.listen { note in told.withLock { $0.append(note) } }
-        let opening = Task { try await patient.open(mailbox) }
+        let opening = Task { try await patient.retrying { () throws(FabricError) in try await relay.open(mailbox) } }
         var waited = 0
         while !opening.isCancelled, time.uptime < .seconds(700) {
             await time.waitForSleepers(1)

@@ -65,9 +65,14 @@ extension SystemTests {
                 let node = holders[0].id
                 let before = try await owner.catalog.replicas(after: nil, on: node, limit: 100)
 
-                // An export's fabric is the one that is used as it is given, without waiting for the broker.
-                let context = owner.context.uploading(
-                    onlyTo: node, over: ChallengesCutOff(base: owner.connection, node: node))
+                var policy = RequestPolicy()
+                policy.goesOnWithStores = true
+                let context = OwnerContext(
+                    keys: owner.context.keys, catalog: owner.catalog,
+                    fabric: ChallengesCutOff(base: owner.connection, node: node),
+                    time: owner.context.time, entropy: owner.context.entropy, settings: owner.context.settings,
+                    ownNode: nil
+                ).with(policy)
                 let audit = try await Audit(context, tree: owner.tree) { _ in }.run(.all(on: nil))
                 #expect(audit.unasked == [node: chunks] && audit.wasBrokerAway)
                 #expect(audit.challenged == 2 * chunks && audit.valid == 2 * chunks)
@@ -93,8 +98,8 @@ extension ProofRequest {
 }
 
 /// A fabric that refuses challenges to one node for want of a broker.
-private struct ChallengesCutOff: OwnerFabric {
-    let base: any OwnerFabric
+private struct ChallengesCutOff: Relay {
+    let base: any Relay
     let node: NodeID
 
     func ask<Answer: Sendable>(

@@ -31,14 +31,19 @@ import Testing
         let line = BreakingLine(fabric: fabric, time: time, row: row)
         let limited = LimitedUploads(base: fabric.owner(), waitForLimit: { await line.waitForLimit() })
         let watch = BrokerWatch()
-        let patient = PatientFabric(limited, watch: watch, time: time, patience: .seconds(600))
-        try await patient.open(.numbered(1))
+        let patient = BrokerWait(watch, time: time, patience: .seconds(600))
+        try await patient.retrying { () throws(FabricError) in try await limited.open(.numbered(1)) }
         let start = time.uptime
         var failure: FabricError?
         do throws(FabricError) {
             switch upload {
-            case .chunk: try await patient.publish([1], as: .numbered(1), in: .numbered(1))
-            case .tickets: try await patient.publish([])
+            case .chunk:
+                try await patient.uploading(probing: limited) { () throws(FabricError) in
+                    try await limited.publish([1], as: .numbered(1), in: .numbered(1))
+                }
+            case .tickets:
+                try await patient.uploading(probing: limited) { () throws(FabricError) in try await limited.publish([])
+                }
             }
         } catch { failure = error }
         let took = time.uptime - start
@@ -80,8 +85,8 @@ private actor BreakingLine {
     }
 }
 
-private struct LimitedUploads: OwnerFabric {
-    let base: any OwnerFabric
+private struct LimitedUploads: Relay {
+    let base: any Relay
     let waitForLimit: @Sendable () async -> Void
 
     func publish(_ sealed: [UInt8], as chunk: ChunkID, in mailbox: MailboxID) async throws(FabricError) {

@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudLinks
 import QuloudOwner
+import QuloudRuntime
 import QuloudTestKit
 import Synchronization
 import Testing
@@ -74,7 +75,7 @@ extension LinkSystemTests {
                 command.setMembers([holder: MemberRole.usual])
                 command.noteOwnEndpoint(daemon.endpoint)
                 await command.survey()
-                let fabric = LinkedOwnerFabric(daemon.connection, links: command)
+                let fabric = LinkChannel(BrokerChannel(daemon.connection), links: command)
                 #expect(command.paths[holder] == .direct(daemon.endpoint, isLocal: isLAN, isIncoming: true))
                 world.network.breakLinks(between: daemon.id, and: daemon.id)
                 try await eventually { fabric.isAbsent(holder) == isLAN }

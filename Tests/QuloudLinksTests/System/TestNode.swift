@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudHolder
 import QuloudLinks
+import QuloudRuntime
 import QuloudTestKit
 
 /// One process, wired as the daemon wires it. It is one machine, too.
@@ -20,7 +21,7 @@ final class TestNode: Sendable {
     let carrier: SimulatedCarrier
     let book: PeerBook
     let links: PeerLinks
-    let fabric: LinkedOwnerFabric
+    let fabric: LinkChannel
     /// They never delay anything, and only note that they were applied.
     let limits: LinkLimits
     let isLimited: (up: Latest<Bool>, down: Latest<Bool>)
@@ -57,7 +58,7 @@ final class TestNode: Sendable {
         links = PeerLinks(
             as: keys.identity, over: carrier, settings: settings, book: book, time: time, entropy: entropy,
             note: { _ in })
-        fabric = LinkedOwnerFabric(connection, links: links)
+        fabric = LinkChannel(BrokerChannel(connection), links: links)
         limits = LinkLimits(up: Self.limit(noting: up, world.time), down: Self.limit(noting: down, world.time))
         isLimited = (up, down)
 

@@ -108,7 +108,7 @@ struct TestOwner: Sendable {
         settings.brokerPatience = .seconds(86_400)
         edit(&settings)
         context = OwnerContext(
-            keys: try Fixture.owner(number), catalog: InMemoryOwnerCatalog(), fabric: node.fabric, time: node.time,
+            keys: try Fixture.owner(number), catalog: InMemoryOwnerCatalog(), fabric: node.connection, time: node.time,
             entropy: node.entropy, settings: settings, ownNode: node.id, limits: node.limits, links: node.fabric)
         tree.write("/home/large", SeededEntropy(seed: 1).bytes(Self.fileSize))
         tree.write("/home/small", [1, 2, 3])

@@ -5,7 +5,7 @@ import QuloudTestKit
 import Synchronization
 
 /// Gigabytes over slow lines that are broken off again and again, in simulated time: an owner publishes sealed chunks of full
-/// size through `PatientFabric`, a holder fetches each and says so. Nothing is sealed, and all chunks are the same bytes: what
+/// size through `BrokerWait`, a holder fetches each and says so. Nothing is sealed, and all chunks are the same bytes: what
 /// is tried is the way, not the content.
 package final class Haul: Sendable {
     package struct Outcome: Sendable {
@@ -43,7 +43,7 @@ package final class Haul: Sendable {
     private let lines: [SimulatedLine]
     private let owner: SimulatedConnection
     private let holder: SimulatedConnection
-    private let patient: PatientFabric
+    private let patient: BrokerWait
     private let state = Mutex((arrived: Set<ChunkID>(), interruptions: 0, next: 0))
 
     /// - Parameters:
@@ -60,7 +60,7 @@ package final class Haul: Sendable {
         lines = [SimulatedLine(speed: speed, delay: delay), SimulatedLine(speed: speed, delay: delay)]
         owner = fabric.owner(over: lines[0])
         holder = fabric.holder(Self.node, over: lines[1])
-        patient = PatientFabric(owner, watch: BrokerWatch(), time: clock, patience: .seconds(600))
+        patient = BrokerWait(BrokerWatch(), time: clock, patience: .seconds(600))
     }
 
     /// On the thread that called `Simulation.prepare`.
@@ -78,7 +78,7 @@ package final class Haul: Sendable {
     }
 
     private func work() async {
-        try? await patient.open(Self.mailbox)
+        try? await patient.retrying { () throws(FabricError) in try await owner.open(Self.mailbox) }
         await withTaskGroup(of: Void.self) { group in
             for _ in 0..<6 { group.addTask { [self] in await publish() } }
             group.addTask { [self] in await collect() }
@@ -100,10 +100,13 @@ package final class Haul: Sendable {
         let bytes = [UInt8](repeating: 0, count: Self.size)
         while let chunk = nextChunk() {
             do {
-                try await patient.publish(bytes, as: chunk, in: Self.mailbox)
-                try await patient.publish([
-                    Ticket(address: .node(Self.node), chunk: chunk, request: chunk.value.bytes)
-                ])
+                try await patient.uploading(probing: owner) { () throws(FabricError) in
+                    try await owner.publish(bytes, as: chunk, in: Self.mailbox)
+                }
+                let ticket = Ticket(address: .node(Self.node), chunk: chunk, request: chunk.value.bytes)
+                try await patient.uploading(probing: owner) { () throws(FabricError) in
+                    try await owner.publish([ticket])
+                }
             } catch {
                 // What patience did not help: that chunk is missed at the end.
                 return
@@ -113,14 +116,14 @@ package final class Haul: Sendable {
 
     private func collect() async {
         while !Task.isCancelled, state.withLock({ $0.arrived.count }) < chunks {
-            guard
-                let deliveries = try? await patient.receipts(
-                    in: Self.mailbox, limit: 64, wait: .seconds(60))
-            else { return }
+            let deliveries = try? await patient.retrying { () throws(FabricError) in
+                try await owner.receipts(in: Self.mailbox, limit: 64, wait: .seconds(60))
+            }
+            guard let deliveries else { return }
             let arrived = deliveries.compactMap { Bytes32($0.payload).map(ChunkID.init) }
             state.withLock { $0.arrived.formUnion(arrived) }
-            await patient.free(arrived, in: Self.mailbox)
-            try? await patient.settle(deliveries, .done)
+            await owner.free(arrived, in: Self.mailbox)
+            try? await owner.settle(deliveries, .done)
         }
     }
 

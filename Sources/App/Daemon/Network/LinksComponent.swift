@@ -56,7 +56,8 @@ struct LinksComponent: Component {
         let links = try open(configuration, mode)
         defer { links.close() }
         let transport = NodeNetwork.Transport(
-            links: links, isRescued: mode.isRescued, linkedOwner: LinkedOwnerFabric(network.owner.slot, links: links),
+            links: links, isRescued: mode.isRescued,
+            linkedOwner: LinkChannel(BrokerChannel(in: network.owner.slot), links: links),
             holder: LinkedHolderFabric(network.holder.slot, links: links, limits: network.limits),
             limits: network.limits)
         let rosters = environment.friends.current.changes()

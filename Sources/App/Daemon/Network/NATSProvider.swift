@@ -188,8 +188,8 @@ struct NATSProvider: Sendable {
         }
     }
 
-    func owner() async throws(FabricError) -> ConnectedFabric<any OwnerFabric> {
-        let side = try await JetStreamOwnerFabric.connect(to: settings, as: identity, settings: fabric, log: log)
+    func owner() async throws(FabricError) -> ConnectedFabric<any Relay> {
+        let side = try await JetStreamRelay.connect(to: settings, as: identity, settings: fabric, log: log)
         let exchange: AddressExchange = { (node, patience, request, accept) async throws(FabricError) in
             try await side.exchangeAddresses(with: node, patience: patience, request: request, accept: accept)
         }

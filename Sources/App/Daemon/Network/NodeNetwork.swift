@@ -15,7 +15,7 @@ final class NodeNetwork: Sendable {
         let links: PeerLinks?
         /// The node was recovered over links and has not joined a network since, so it has no broker.
         let isRescued: Bool
-        let linkedOwner: LinkedOwnerFabric?
+        let linkedOwner: LinkChannel?
         let holder: any HolderFabric
         let limits: LinkLimits
     }
@@ -23,7 +23,7 @@ final class NodeNetwork: Sendable {
     let provider = Latest<NATSProvider?>(nil)
     let transport = Latest<Transport?>(nil)
     let control = Latest<BrokerControl?>(nil)
-    let owner: RoleConnection<any OwnerFabric>
+    let owner: RoleConnection<any Relay>
     let holder: RoleConnection<any HolderFabric>
     /// Why the broker cannot be used, while no role is connected to it.
     let absence = Latest<FabricError?>(nil)

@@ -2,7 +2,6 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
-import QuloudLinks
 import QuloudMembership
 import QuloudNATS
 import QuloudOwner
@@ -22,7 +21,7 @@ final class OpenNetwork: Sendable {
     /// To the host, under the identity with which this node stores with strangers.
     let line = Latest<StrangerLine?>(nil)
     /// These connect under the node's alias.
-    let owner = RoleConnection<any OwnerFabric>(control: Latest(nil))
+    let owner = RoleConnection<any Relay>(control: Latest(nil))
     let holder: RoleConnection<any HolderFabric>
     /// Of the holder.
     let control = Latest<BrokerControl?>(nil)
@@ -80,22 +79,15 @@ final class OpenNetwork: Sendable {
         return try await line.holders(seat: keys.flatMap { OpenLink(configuration.strangers.link)?.seat(of: $0) })
     }
 
-    /// Adds the strangers to an owner's fabric, if it stores with them.
-    func extend(
-        _ fabric: any OwnerFabric, links: LinkedOwnerFabric?, for keys: OwnerKeys, _ configuration: Configuration,
-        _ environment: NodeEnvironment
-    ) -> (any OwnerFabric, Strangers?) {
-        guard configuration.isStranger || configuration.storesBesideFriends else { return (fabric, nil) }
-        let strangers = Strangers(time: SystemTime()) {
+    /// nil unless the owner stores with strangers.
+    func strangers(for keys: OwnerKeys, _ configuration: Configuration, _ environment: NodeEnvironment) -> Strangers? {
+        guard configuration.isStranger || configuration.storesBesideFriends else { return nil }
+        let account = configuration.isStranger ? nil : BrokerChannel(in: owner.slot)
+        return Strangers(time: SystemTime(), account: account, note: environment.logger.noting) {
             !configuration.isStranger && environment.friends.name(of: $0) != nil
         } askHost: { () async throws(FabricError) in
             try await self.checkIn(keys, configuration)
         }
-        guard !configuration.isStranger else { return (StrangerFabric(fabric, strangers), strangers) }
-        let both = OpenFabric(
-            friends: fabric, others: owner.slot, strangers, pass: { try? await links?.pass($0, in: $1) },
-            note: environment.logger.noting)
-        return (both, strangers)
     }
 }
 

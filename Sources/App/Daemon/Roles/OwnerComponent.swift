@@ -111,12 +111,9 @@ struct OwnerComponent: Component {
         over transport: NodeNetwork.Transport
     ) async -> OwnerService {
         let directory = environment.directory
-        let (fabric, strangers) = network.strangers.extend(
-            transport.linkedOwner ?? network.owner.slot, links: transport.linkedOwner, for: keys, configuration,
-            environment)
-        self.strangers.set(strangers)
+        strangers.set(network.strangers.strangers(for: keys, configuration, environment))
         let context = OwnerContext(
-            keys: keys, catalog: catalog, fabric: fabric, time: SystemTime(),
+            keys: keys, catalog: catalog, broker: BrokerChannel(in: network.owner.slot), time: SystemTime(),
             entropy: SystemEntropy(), settings: settings(configuration), ownNode: environment.keys.id,
             limits: transport.limits, databases: DatabaseChild(folder: directory.copies), links: transport.linkedOwner,
             accounts: SystemAccounts())

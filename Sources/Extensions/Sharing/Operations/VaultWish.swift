@@ -120,7 +120,7 @@ extension NodeServices {
 extension OwnerContext {
     /// Only the broker can find another owner's data, and its reader should not wait for minutes to learn that.
     func requireBroker(to action: String) async throws {
-        guard try await fabric.isBrokerAway(for: .seconds(20), on: time) else { return }
+        guard try await client.isBrokerAway(for: .seconds(20)) else { return }
         throw Failure(
             .fabricUnreachable, "cannot \(action), because the broker is unreachable",
             hint: "try again when the broker host is back")

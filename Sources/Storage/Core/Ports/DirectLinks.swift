@@ -1,11 +1,9 @@
-/// What an owner knows of its links to other nodes, beyond its fabric using them.
-package protocol DirectLinks: Sendable {
+/// An owner's channel over links, and what it knows of them.
+package protocol DirectLinks: HolderChannel {
     /// A chunk is on its way to a holder, which cannot have confirmed it yet.
     var isUploading: Bool { get }
     /// Rises when a link ends whose holder has tickets. They have to be repeated, so that it gets the chunks otherwise.
     var interruptions: Int { get }
-    /// Only the links know how often a chunk crosses the internet line. Holds until the mailbox is closed.
-    func limitUploads(in mailbox: MailboxID, to limits: [RateLimit])
     /// Whether a request could reach some holder without the broker. May take some seconds to find out.
     func reachesAnyHolder() async -> Bool
     /// Whether the node is linked over the LAN, where rate limits do not apply.
@@ -14,7 +12,7 @@ package protocol DirectLinks: Sendable {
     func isAbsent(_ node: NodeID) -> Bool
     /// Whether an absent holder does not answer over the relay either.
     func isGone(_ node: NodeID) async -> Bool
-    /// As `OwnerFabric.askAll`, but only linked nodes are asked.
+    /// As `Broadcast.askAll`, but only linked nodes are asked.
     func askLinked<Answer: Sendable>(
         _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable ([UInt8]) -> Answer?

@@ -23,6 +23,8 @@ package struct FabricError: Error, Sendable, Equatable, CustomStringConvertible 
     }
     package let kind: Kind
     package let description: String
+    /// The broker kept one node from being asked, and others may be within reach.
+    package var leavesOthers = false
     package init(_ kind: Kind, _ description: String) {
         self.kind = kind
         self.description = description
@@ -91,10 +93,10 @@ package struct Postbox: Hashable, Sendable {
     package init(_ member: NodeID, _ mailbox: MailboxID) { (self.member, self.mailbox) = (member, mailbox) }
 }
 
-/// What an owner needs of the fabric. Nothing here is durable: the broker is a mailbox that may forget, and only signed
-/// receipts count. Every call is bounded in time and in bytes, safe to cancel, and safe to repeat. A link that is slow takes
+/// An owner's connection to the broker and its shared queues, on which `BrokerChannel` is built. The broker is a mailbox
+/// that may forget. Every call is bounded in time and in bytes, safe to cancel, and safe to repeat. A link that is slow takes
 /// longer: only a broker that has what it was asked for, and does nothing about it, is `unable`.
-package protocol OwnerFabric: Asking {
+package protocol Relay: Asking, Broadcast {
     /// Gets a mailbox ready for publishing and for receipts. Idempotent.
     func open(_ mailbox: MailboxID) async throws(FabricError)
     /// Done with a mailbox: nothing is published to it any more, late receipts in it are let go.
@@ -111,29 +113,9 @@ package protocol OwnerFabric: Asking {
     /// Waits up to `wait` for at least one message in the mailbox; returns at most `limit`, none when time is up.
     func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [Delivery]
     func settle(_ deliveries: [Delivery], _ settlement: Settlement) async throws(FabricError)
-    /// The broker's time, from a message that it stored and gave back: whoever gets it knows that the broker works. Leaves
-    /// nothing behind for long.
-    func brokerTime() async throws(FabricError) -> Timestamp
 }
 
-/// The requests of an `OwnerFabric`.
-package protocol Asking: Sendable {
-    /// Asks one node. `request` makes the message for the address that the answer is to come to. Others on the fabric may
-    /// answer as well: whatever `accept` gives `nil` for is passed over, and the wait goes on until time is up. The memory
-    /// that it is given is valid only during the call. Throws `.timeout` and `.nobody` for the node, and only when the broker
-    /// was at work to the end.
-    func ask<Answer: Sendable>(
-        _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
-        accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
-    ) async throws(FabricError) -> Answer
-    /// Asks every node and returns what came within `patience` and was accepted, at most `limit` answers.
-    func askAll<Answer: Sendable>(
-        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
-        accept: @Sendable ([UInt8]) -> Answer?
-    ) async throws(FabricError) -> [Answer]
-}
-
-/// What a holder needs of the fabric. The same rules hold as for `OwnerFabric`.
+/// What a holder needs of the fabric. The same rules hold as for `Relay`.
 package protocol HolderFabric: Sendable {
     /// Tickets that wait, by address; addresses without any may be absent.
     func waiting(for node: NodeID) async throws(FabricError) -> [TicketAddress: Int]

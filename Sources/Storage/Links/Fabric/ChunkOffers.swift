@@ -7,13 +7,9 @@ final class ChunkOffers: Sendable {
         let mailbox: MailboxID
         let chunk: ChunkID
     }
-    struct Offer {
+    struct Entry {
         let sealed: [UInt8]
-        /// One upload to the relay at a time.
-        let relaying = AsyncLock()
         var isOnRelay = false
-        /// The relay may have it, although that was never confirmed.
-        var wasRelayed = false
         var addressees: Set<NodeID> = []
         /// Holders that were given the bytes or a source for them, in that order. Each is told only of those before
         /// it, so no two wait for each other.
@@ -23,8 +19,7 @@ final class ChunkOffers: Sendable {
         var uploaded: Set<NodeID> = []
     }
     private struct State {
-        var offers: [Place: Offer] = [:]
-        var limits: [MailboxID: [RateLimit]] = [:]
+        var offers: [Place: Entry] = [:]
         var heardAt: [NodeID: Duration] = [:]
         var relayedAt: [NodeID: Duration] = [:]
         /// Holders whose lines are busy with other backups, going by their latest requests.
@@ -39,7 +34,7 @@ final class ChunkOffers: Sendable {
     private let state = Mutex(State())
     private let closings = Latest(0)
 
-    subscript(place: Place) -> Offer? { state.withLock { $0.offers[place] } }
+    subscript(place: Place) -> Entry? { state.withLock { $0.offers[place] } }
 
     var isUploading: Bool { state.withLock { $0.uploads > 0 } }
     /// Some chunk with a ticket has yet to leave this machine.
@@ -48,12 +43,15 @@ final class ChunkOffers: Sendable {
     }
     var interruptions: Int { state.withLock(\.interruptions) }
 
-    /// A chunk that is offered again may have been lost or replaced on the relay.
-    func add(_ sealed: [UInt8], at place: Place) {
-        state.withLock { $0.offers[place, default: Offer(sealed: sealed)].isOnRelay = false }
+    /// - Parameter isLost: it was offered before, and the relay has lost or replaced it.
+    func add(_ chunk: Offer.Chunk, at place: Place, isLost: Bool) {
+        state.withLock { state in
+            state.offers[place, default: Entry(sealed: chunk.sealed)].earlier = chunk.earlier
+            if isLost { state.offers[place]?.isOnRelay = false }
+        }
     }
 
-    func change(_ place: Place, _ edit: (inout Offer) -> Void) {
+    func change(_ place: Place, _ edit: (inout Entry) -> Void) {
         state.withLock { state in
             guard var offer = state.offers[place] else { return }
             edit(&offer)
@@ -61,18 +59,14 @@ final class ChunkOffers: Sendable {
         }
     }
 
-    /// Returns those that the relay may have.
-    func remove(_ chunks: [ChunkID], in mailbox: MailboxID) -> [ChunkID] {
+    func remove(_ chunks: [ChunkID], in mailbox: MailboxID) {
         state.withLock { state in
-            chunks.filter { state.offers.removeValue(forKey: Place(mailbox: mailbox, chunk: $0))?.wasRelayed ?? true }
+            for chunk in chunks { state.offers[Place(mailbox: mailbox, chunk: chunk)] = nil }
         }
     }
 
     func close(_ mailbox: MailboxID) {
-        state.withLock { state in
-            state.offers = state.offers.filter { $0.key.mailbox != mailbox }
-            state.limits[mailbox] = nil
-        }
+        state.withLock { state in state.offers = state.offers.filter { $0.key.mailbox != mailbox } }
         closings.update { $0 += 1 }
     }
 
@@ -91,9 +85,6 @@ final class ChunkOffers: Sendable {
             return await group.next() == true
         }
     }
-
-    func limit(_ mailbox: MailboxID, to limits: [RateLimit]) { state.withLock { $0.limits[mailbox] = limits } }
-    func limits(of mailbox: MailboxID) -> [RateLimit] { state.withLock { $0.limits[mailbox] ?? [] } }
 
     /// Whether a linked holder can be left to fetch the chunk itself: not if its ticket is repeated while it asks for
     /// nothing.

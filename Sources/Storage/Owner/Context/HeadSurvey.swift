@@ -116,7 +116,7 @@ package final class HeadSurvey: Sendable {
             _ = note(held)
         } catch {
             try Task.checkCancellation()
-            if error.kind == .unreachable, !context.bypassesBroker { throw error }
+            if error.kind == .unreachable, !context.client.bypassesBroker { throw error }
             if error.kind == .timeout { state.withLock { _ = $0.silent.insert(node) } }
         }
     }

@@ -8,16 +8,9 @@ package final class OwnerContext: Sendable {
     /// Keys that seal, find and fetch.
     package let vaults: Vaults
     package let catalog: any OwnerCatalog
-    /// Waits for a broker that is away, so that nothing built upon it has to.
-    package let fabric: any OwnerFabric
-    /// The same without the waiting, and whether or not the node is alone.
-    private let network: any OwnerFabric
+    /// The way to every destination.
+    package let client: DestinationClient
     package let stores: OwnStores
-    /// nil where everything goes through the broker.
-    let links: (any DirectLinks)?
-    let bypass: BrokerBypass?
-    /// Tells of a broker that is waited for.
-    package let broker: BrokerWatch
     /// What is known of the links of nodes.
     package let paces: Paces
     /// For `AuditSchedule.draw`.
@@ -28,8 +21,6 @@ package final class OwnerContext: Sendable {
     /// This daemon's own holder role, which never counts as a place for the owner's chunks.
     package let ownNode: NodeID?
     package let limits: LinkLimits
-    /// The only holder that is uploaded to: the disk of an export, or an own store.
-    private let destination: NodeID?
     /// Shared by all who fetch for one piece of work.
     package let silence: NodeSilence
     let told: ToldPieces
@@ -51,7 +42,7 @@ package final class OwnerContext: Sendable {
     let recentHeads: RecentHeads
 
     package init(
-        keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any OwnerFabric, time: any TimeSource,
+        keys: OwnerKeys, catalog: any OwnerCatalog, broker: BrokerChannel, time: any TimeSource,
         entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, attendance: Attendance = Attendance(),
         limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil, links: (any DirectLinks)? = nil,
         accounts: (any Accounts)? = nil
@@ -59,7 +50,6 @@ package final class OwnerContext: Sendable {
         self.accounts = accounts
         self.databases = databases
         isReader = false
-        destination = nil
         releaseLock = ReleaseLock()
         listEncoder = SnapshotListEncoder()
         recentHeads = RecentHeads()
@@ -77,25 +67,31 @@ package final class OwnerContext: Sendable {
         clock = FabricClock(time)
         paces = Paces()
         auditSecret = entropy.bytes32()
-        broker = BrokerWatch()
         self.attendance = attendance
         destinations = SharedDestinationTable(time)
-        self.links = links
-        bypass = links.map { BrokerBypass($0, settings) }
-        network = fabric
         stores = OwnStores()
-        var patient = PatientFabric(
-            settings.isAlone ? EmptyNetwork(time: time) : fabric, watch: broker, time: time,
-            patience: settings.brokerPatience)
-        if !settings.hasBroker { patient.bypass = bypass }
-        self.fabric = patient
+        client = DestinationClient(
+            .init(broker: broker, links: links), settings, policy: RequestPolicy(), stores: stores, time: time)
+    }
+
+    /// Over a connection to the broker that is never replaced.
+    package convenience init(
+        keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any Relay, time: any TimeSource,
+        entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, attendance: Attendance = Attendance(),
+        limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil, links: (any DirectLinks)? = nil,
+        accounts: (any Accounts)? = nil
+    ) {
+        self.init(
+            keys: keys, catalog: catalog, broker: BrokerChannel(fabric), time: time, entropy: entropy,
+            settings: settings,
+            ownNode: ownNode, attendance: attendance, limits: limits, databases: databases, links: links,
+            accounts: accounts)
     }
 
     /// - Parameter scratch: of one that reads what somebody else shares.
     private init(
         _ other: OwnerContext, _ settings: OwnerSettings, silence: NodeSilence, keys: OwnerKeys? = nil,
-        over scratch: (any OwnerCatalog)? = nil, export: (node: NodeID, fabric: any OwnerFabric)? = nil,
-        fabric: (any OwnerFabric)? = nil
+        over scratch: (any OwnerCatalog)? = nil, policy: RequestPolicy? = nil
     ) {
         self.keys = keys ?? other.keys
         let catalog = scratch ?? other.catalog
@@ -105,14 +101,12 @@ package final class OwnerContext: Sendable {
         releaseLock = other.releaseLock
         listEncoder = other.listEncoder
         recentHeads = keys == nil ? other.recentHeads : RecentHeads()
-        self.fabric = export?.fabric ?? fabric ?? other.fabric
-        (links, bypass) = export == nil ? (other.links, other.bypass) : (nil, nil)
-        broker = other.broker
-        network = other.network
         stores = scratch == nil ? other.stores : OwnStores()
-        let usesLine = export.map { other.stores[$0.node]?.store.site.isBucket == true } ?? true
-        limits = usesLine ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
-        destination = export?.node ?? other.destination
+        client = DestinationClient(
+            other.client.network, settings, policy: policy ?? other.policy, stores: stores, time: other.time)
+        limits =
+            client.policy.exportDisk == nil
+            ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
         paces = other.paces
         auditSecret = other.auditSecret
         self.silence = silence
@@ -130,7 +124,12 @@ package final class OwnerContext: Sendable {
         ownNode = scratch == nil ? other.ownNode : nil
     }
 
-    /// What evidence is judged by, as of now.
+    package var policy: RequestPolicy { client.policy }
+    /// Tells of a broker that is waited for.
+    package var broker: BrokerWatch { client.network.watch }
+    /// nil where everything goes through the broker.
+    var links: (any DirectLinks)? { isExporting ? nil : client.network.links }
+
     /// Whether routine work that is not overdue has to wait for the daily hour.
     package var isQuietTime: Bool { settings.dailyHour?.contains(time.now) == false }
 
@@ -139,6 +138,7 @@ package final class OwnerContext: Sendable {
         isQuietTime ? now.advanced(by: .zero - DailyHour.overdue) : now
     }
 
+    /// What evidence is judged by, as of now.
     var terms: LossRule.Terms {
         LossRule.Terms(
             now: time.now, cover: settings.coverWithin, retryAfter: settings.retryAfter, grace: settings.grace,
@@ -148,31 +148,30 @@ package final class OwnerContext: Sendable {
     /// By how much this machine's clock is ahead of the broker's, as `ClockRule.lead`.
     func leadOverBroker() async throws(FabricError) -> Duration {
         let asked = time.now
-        let broker = try await fabric.brokerTime()
+        let broker = try await client.brokerTime()
         return ClockRule.lead(asked: asked, answered: time.now, other: broker)
     }
 
     /// The same with other settings.
     package func with(_ settings: OwnerSettings) -> OwnerContext {
-        OwnerContext(self, destination == nil ? settings : settings.forExport, silence: silence)
+        OwnerContext(self, isExporting ? settings.forExport : settings, silence: silence)
     }
 
-    /// For an export: the limit on uploads is meant for the line, which `fabric` does not use for them.
-    package func uploading(onlyTo node: NodeID, over fabric: any OwnerFabric) -> OwnerContext {
-        OwnerContext(self, settings, silence: NodeSilence(time), export: (node, fabric))
+    /// The same, asking by another policy.
+    package func with(_ policy: RequestPolicy) -> OwnerContext {
+        OwnerContext(self, settings, silence: silence, policy: policy)
     }
 
-    /// For the `Placer` of one own store.
-    func uploading(to store: KnownStore, _ holder: any AttachedStore) -> OwnerContext {
-        OwnerContext(self, settings.forStore(store.store), silence: silence, export: (store.id, holder.fabric))
+    /// For an export: the limit on uploads is meant for the line, which `channel` does not use for them.
+    package func uploading(onlyTo node: NodeID, over channel: any HolderChannel) -> OwnerContext {
+        var policy = policy
+        policy.exportDisk = (node, channel)
+        return OwnerContext(self, settings, silence: NodeSilence(time), policy: policy)
     }
 
-    /// The own store that is uploaded to.
-    var destinationStore: NodeID? { destination.flatMap { stores[$0]?.id } }
+    package var isExporting: Bool { policy.exportDisk != nil }
 
-    package var isExporting: Bool { destination != nil }
-
-    func mayUpload(to node: NodeID) -> Bool { destination == nil || destination == node }
+    func mayUpload(to node: NodeID) -> Bool { policy.exportDisk.map { $0.node == node } ?? true }
 
     /// The same with other keys.
     func under(_ keys: OwnerKeys) -> OwnerContext { OwnerContext(self, settings, silence: silence, keys: keys) }
@@ -185,37 +184,13 @@ package final class OwnerContext: Sendable {
         OwnerContext(self, settings, silence: NodeSilence(time), keys: keys, over: scratch)
     }
 
-    /// For reading manifests without the network.
-    package var local: OwnerContext {
-        var settings = settings
-        settings.asksHolders = false
-        return with(settings)
-    }
-
-    func bypassingBroker(_ bypasses: Bool) -> OwnerContext {
-        guard var patient = fabric as? PatientFabric else { return self }
-        patient.bypass = bypasses ? bypass : nil
-        return OwnerContext(self, settings, silence: silence, fabric: patient)
-    }
-
-    /// For a running node whose configuration has changed. Unlike `with`, it also waits for the broker by `settings`.
-    package func reconfigured(_ settings: OwnerSettings) -> OwnerContext {
-        guard let old = fabric as? PatientFabric else { return with(settings) }
-        let base = settings.isAlone ? EmptyNetwork(time: time) : network
-        var patient = PatientFabric(base, watch: broker, time: time, patience: settings.brokerPatience)
-        patient.bypass = old.bypass
-        return OwnerContext(self, settings, silence: silence, fabric: patient)
-    }
-
-    package var peers: PeerClient { PeerClient(routing, clock: clock, entropy: entropy) }
+    package var peers: PeerClient { PeerClient(client, clock: clock, entropy: entropy) }
 
     /// For requests that only read, which go by the clock of the node that is asked.
     func peers(readingFrom node: NodeID?) -> PeerClient {
         let isPeer = node.map(stores.isPeer) ?? true
-        return PeerClient(routing, clock: isPeer ? clock.reading(from: node) : clock, entropy: entropy)
+        return PeerClient(client, clock: isPeer ? clock.reading(from: node) : clock, entropy: entropy)
     }
-
-    private var routing: any Asking { stores.isEmpty ? fabric : StoreRouting(network: fabric, stores: stores) }
 
     /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
     package func forNewWork() -> OwnerContext { OwnerContext(self, settings, silence: NodeSilence(time)) }
@@ -227,4 +202,18 @@ package struct Paces: Sendable {
     package let giving = NodePaces()
     /// How fast nodes read for proofs.
     let proving = NodePaces()
+}
+
+extension DestinationClient {
+    fileprivate init(
+        _ network: Network, _ settings: OwnerSettings, policy: RequestPolicy, stores: OwnStores, time: any TimeSource
+    ) {
+        self.init(
+            network: network, settings: settings.forClient, policy: policy, time: time,
+            storeChannel: { (node) throws(FabricError) in
+                guard let store = stores[node] else { return nil }
+                guard let holder = store.attached else { throw FabricError(.nobody, store.absence) }
+                return holder.fabric
+            }, hasOpenStores: { !stores.attached.isEmpty })
+    }
 }

@@ -54,8 +54,6 @@ package struct OwnerSettings: Sendable {
     package var readsOnly = false
     /// Manifests are taken from the catalog where it has them, and not from holders.
     package var usesKeptChunks = true
-    /// When false, a chunk that the catalog does not keep is unavailable, and no holder is asked for it.
-    var asksHolders = true
     /// Set during a recovery.
     var awaited: AwaitedHolders?
     /// Identifies this machine, as in `StoreState.bucketMachine`.
@@ -82,6 +80,12 @@ package struct OwnerSettings: Sendable {
     package var spare: Int { pieces?.spare ?? quorum - 1 }
     /// The most nodes that a chunk is on.
     package var places: Int { max(copies, pieces?.total ?? 0) }
+
+    var forClient: DestinationClient.Settings {
+        DestinationClient.Settings(
+            brokerPatience: brokerPatience, linkPatience: linkPatience, hasBroker: hasBroker, isAlone: isAlone,
+            strangers: strangers)
+    }
 
     package func isThisSite(_ label: String) -> Bool { !site.isEmpty && label == site }
 
@@ -116,6 +120,8 @@ package struct PlacementPolicy: Sendable {
     /// How long a run without any receipt waits for a holder that took chunks and then fell silent: its line may be
     /// down for a moment. A chunk that has no copy yet then waits as long as for the broker.
     package var returnPatience: Duration = .zero
+    /// The most that such a chunk waits, however long the broker is waited for.
+    package var strandedPatience: Duration = .seconds(86_400)
     /// How long to listen for holders that announce themselves.
     package var discovery: Duration = .milliseconds(700)
     /// How long a holder may take to say which head it keeps: disks sleep, and links are slow.

@@ -15,12 +15,11 @@ package struct ExportDisk: Sendable {
     package func filling<Value: Sendable>(
         from owner: OwnerContext, _ work: (OwnerContext) async throws -> Value
     ) async throws -> Value {
-        let fabric = LocalFabric(
-            network: owner.fabric, queues: queues, disk: AnswerQuestions(holder), member: queues.member)
+        let channel = LocalChannel(to: AnswerQuestions(holder), over: queues)
         return try await withThrowingTaskGroup(of: Void.self) { [holder] group in
             group.addTask { await AcceptChunks(holder).run() }
             defer { group.cancelAll() }
-            return try await work(owner.uploading(onlyTo: holder.keys.id, over: fabric))
+            return try await work(owner.uploading(onlyTo: holder.keys.id, over: channel))
         }
     }
 

@@ -1,33 +1,50 @@
 import QuloudCore
 import Synchronization
 
-/// The broker's part between an owner and one holder in the same process: sealed chunks, store requests and receipts
-/// wait in memory. The uploader's memory limit bounds all three.
+/// What waits in memory between an owner and a holder in the same process: sealed chunks, tickets and receipts. The
+/// uploader's memory limit bounds all three.
 package final class LocalQueues: HolderFabric {
     private struct Mailbox {
+        let limits: [RateLimit]
         var chunks: [ChunkID: [UInt8]] = [:]
         let receipts = WorkQueue<Delivery>()
         var failure: FabricError?
+        /// When it last began to have chunks.
+        var filledAt = Duration.zero
     }
     private let mailboxes = Mutex<[MailboxID: Mailbox]>([:])
     private let requests = WorkQueue<Delivery>()
+    private let progress = Mutex(Duration.zero)
     let member: NodeID
-    private let time: any TimeSource
+    let time: any TimeSource
 
     /// - Parameter member: the owner's node, to which the holder books what it stores.
     package init(member: NodeID, time: any TimeSource) { (self.member, self.time) = (member, time) }
 
     // MARK: The owner's side
 
-    func put(_ sealed: [UInt8], as chunk: ChunkID, in mailbox: MailboxID) {
-        mailboxes.withLock { $0[mailbox, default: Mailbox()].chunks[chunk] = sealed }
+    /// The uptime at which the store last got something done.
+    var progressAt: Duration { progress.withLock { $0 } }
+
+    func open(_ mailbox: MailboxID, limits: [RateLimit]) {
+        mailboxes.withLock { $0[mailbox] = $0[mailbox] ?? Mailbox(limits: limits) }
     }
 
-    func has(_ chunk: ChunkID, in mailbox: MailboxID) -> Bool {
-        mailboxes.withLock { $0[mailbox]?.chunks[chunk] != nil }
+    func put(_ offer: Offer, in mailbox: MailboxID) async throws {
+        let (limits, size) = mailboxes.withLock { all in
+            let new = offer.chunks.filter { all[mailbox]?.chunks[$0.id] == nil }
+            return (all[mailbox]?.limits ?? [], new.reduce(0) { $0 + $1.sealed.count })
+        }
+        for limit in limits { try await limit.pass(size) }
+        mailboxes.withLock { all in
+            if all[mailbox]?.chunks.isEmpty == true { all[mailbox]?.filledAt = time.uptime }
+            for chunk in offer.chunks { all[mailbox]?.chunks[chunk.id] = chunk.sealed }
+        }
+        let ticket = offer.ticket
+        requests.put(Delivery(payload: ticket.request, attempt: 1, sender: member, token: ticket.chunk.description))
     }
 
-    func free(_ chunks: [ChunkID], in mailbox: MailboxID) {
+    func withdraw(_ chunks: [ChunkID], in mailbox: MailboxID) {
         mailboxes.withLock { all in
             for chunk in chunks { all[mailbox]?.chunks[chunk] = nil }
         }
@@ -35,22 +52,23 @@ package final class LocalQueues: HolderFabric {
 
     func close(_ mailbox: MailboxID) { mailboxes.withLock { $0[mailbox] = nil } }
 
-    func put(_ ticket: Ticket) {
-        requests.put(Delivery(payload: ticket.request, attempt: 1, sender: member, token: ticket.chunk.description))
+    func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async -> [[UInt8]] {
+        let queue = mailboxes.withLock { $0[mailbox]?.receipts } ?? WorkQueue()
+        return await take(from: queue, limit: limit, wait: wait).map(\.payload)
     }
 
-    func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async -> [Delivery] {
-        let queue = mailboxes.withLock { all in
-            let found = all[mailbox] ?? Mailbox()
-            all[mailbox] = found
-            return found.receipts
-        }
-        return await take(from: queue, limit: limit, wait: wait)
+    /// Since when chunks have waited while the store got nothing done; nil if none wait.
+    func awaited(in mailbox: MailboxID) -> Duration? {
+        let filledAt = mailboxes.withLock { $0[mailbox]?.chunks.isEmpty == false ? $0[mailbox]?.filledAt : nil }
+        return filledAt.map { max($0, progressAt) }
     }
 
     func failure(of mailbox: MailboxID) -> FabricError? { mailboxes.withLock { $0[mailbox]?.failure } }
 
     // MARK: The holder's side
+
+    /// A call to the store has returned, so it does not hang.
+    package func noteProgress() { progress.withLock { $0 = time.uptime } }
 
     /// Ends the uploads that are under way. Later ones begin afresh.
     func failUploads(_ failure: FabricError) {
@@ -84,6 +102,7 @@ package final class LocalQueues: HolderFabric {
     }
 
     package func send(_ receipts: [UInt8], to postbox: Postbox) {
+        noteProgress()
         let queue = mailboxes.withLock { $0[postbox.mailbox]?.receipts }
         queue?.put(Delivery(payload: receipts, attempt: 1, token: ""))
     }

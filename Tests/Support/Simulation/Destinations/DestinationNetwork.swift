@@ -63,18 +63,14 @@ final class DestinationNetwork: Sendable {
         var settings = settings
         var connections = [stage.fabric.owner(as: node)]
         let peers = machine?.start(over: connections[0], clock: stage.clock)
-        let linked = peers.map { LinkedOwnerFabric(connections[0], links: $0) }
+        let linked = peers.map { LinkChannel(BrokerChannel(connections[0]), links: $0) }
         machine?.run()
-        var fabric: any OwnerFabric = connections[0]
-        if let linked { fabric = linked }
         if !listedStrangers.value.isEmpty {
-            let strangers = makeStrangers()
             connections.append(openAccount.owner())
-            settings.strangers = strangers
-            fabric = OpenFabric(friends: fabric, others: connections[1], strangers, pass: { _, _ in }, note: { _ in })
+            settings.strangers = makeStrangers(in: BrokerChannel(connections[1]))
         }
         let context = OwnerContext(
-            keys: try GreenMachine.keys(1), catalog: catalog, fabric: fabric, time: stage.clock,
+            keys: try GreenMachine.keys(1), catalog: catalog, fabric: connections[0], time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, ownNode: node, links: linked)
         return (context, Attachment(connections: connections, machine: machine))
     }
@@ -105,8 +101,8 @@ final class DestinationNetwork: Sendable {
         openAccount.close()
     }
 
-    private func makeStrangers() -> Strangers {
-        Strangers(time: stage.clock) { [friends = stage.friends] in
+    private func makeStrangers(in account: BrokerChannel) -> Strangers {
+        Strangers(time: stage.clock, account: account) { [friends = stage.friends] in
             friends.name(of: $0) != nil
         } askHost: { [self] () async throws(FabricError) in
             switch hostFault.value {

@@ -64,12 +64,10 @@ struct GreenMachine: Sendable {
         let connection = stage.fabric.owner(as: stage.plan.hasDelegate ? disk.node : disk.machine?.node, over: line)
         self.connection = connection
         let links = disk.machine?.start(over: connection, clock: stage.clock)
-        let linked = links.map { LinkedOwnerFabric(connection, links: $0) }
+        let linked = links.map { LinkChannel(BrokerChannel(connection), links: $0) }
         disk.machine?.run()
-        var fabric: any OwnerFabric = connection
-        if let linked { fabric = linked }
         let context = OwnerContext(
-            keys: try Self.keys(words), catalog: disk.catalog, fabric: fabric, time: stage.clock,
+            keys: try Self.keys(words), catalog: disk.catalog, fabric: connection, time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, ownNode: disk.node, links: linked)
         let sharing = SharingExtension()
         sharing.resume(disk.confirmations.withLock { $0 }) { saved in

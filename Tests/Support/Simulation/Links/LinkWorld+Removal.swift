@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudLinks
+import QuloudRuntime
 import QuloudTestKit
 
 extension LinkWorld {
@@ -13,7 +14,7 @@ extension LinkWorld {
         let connection = fabric.owner(as: node)
         let links = machine.start(over: connection, clock: clock)
         machine.run()
-        let linked = LinkedOwnerFabric(connection, links: links)
+        let linked = LinkChannel(BrokerChannel(connection), links: links)
         let ask: @Sendable () async -> Bool = {
             await links.survey()
             let answers = await linked.askLinked(

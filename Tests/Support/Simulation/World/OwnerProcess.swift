@@ -4,6 +4,7 @@ import QuloudCrypto
 import QuloudEventLogs
 import QuloudLinks
 import QuloudOwner
+import QuloudRuntime
 import QuloudServices
 import QuloudSharing
 import QuloudSystem
@@ -116,14 +117,14 @@ final class OwnerProcess: Sendable {
 
     func context() async -> OwnerContext { await service().context }
 
-    private func link(_ connection: SimulatedConnection) -> LinkedOwnerFabric? {
+    private func link(_ connection: SimulatedConnection) -> LinkChannel? {
         guard let machine else { return nil }
-        let linked = LinkedOwnerFabric(connection, links: machine.start(over: connection, clock: clock))
+        let linked = LinkChannel(BrokerChannel(connection), links: machine.start(over: connection, clock: clock))
         machine.run()
         return linked
     }
 
-    private func open() async throws -> (SimulatedConnection, LinkedOwnerFabric?) -> OwnerContext {
+    private func open() async throws -> (SimulatedConnection, LinkChannel?) -> OwnerContext {
         let (keys, oracle, linkOracle) = (keys, world.oracle, world.links?.oracle)
         // Between two processes a silence is measured by the wall clock, which may jump a little each time.
         let jumps = Limits.clockSkew * 2 * state.withLock(\.life)
@@ -141,10 +142,8 @@ final class OwnerProcess: Sendable {
         let catalog = try await storage.open(watch)
         let entropy = world.freshEntropy()
         return { [self] connection, linked in
-            var fabric: any OwnerFabric = connection
-            if let linked { fabric = linked }
             return OwnerContext(
-                keys: keys, catalog: catalog, fabric: fabric, time: clock, entropy: entropy, settings: settings,
+                keys: keys, catalog: catalog, fabric: connection, time: clock, entropy: entropy, settings: settings,
                 ownNode: ownNode, databases: InMemoryDatabases(tree), links: linked)
         }
     }

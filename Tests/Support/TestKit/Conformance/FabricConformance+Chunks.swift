@@ -54,7 +54,7 @@ extension FabricConformance {
         }
     }
 
-    private func checkManyPublishes(_ owner: any OwnerFabric, _ box: MailboxID, _ scene: Scene) async throws {
+    private func checkManyPublishes(_ owner: any Relay, _ box: MailboxID, _ scene: Scene) async throws {
         let chunks = (0..<60).map { _ in scene.chunk(size: 300_000) }
         try await withThrowingTaskGroup(of: Void.self) { group in
             for chunk in chunks {

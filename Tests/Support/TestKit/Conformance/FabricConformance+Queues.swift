@@ -174,7 +174,7 @@ extension FabricConformance {
         }
     }
 
-    private func take(_ count: Int, in box: MailboxID, _ owner: any OwnerFabric) async throws -> [Delivery] {
+    private func take(_ count: Int, in box: MailboxID, _ owner: any Relay) async throws -> [Delivery] {
         var taken: [Delivery] = []
         while taken.count < count {
             let more = try await owner.receipts(in: box, limit: count - taken.count, wait: .seconds(5))

@@ -3,7 +3,7 @@ import QuloudCrypto
 
 /// A fresh, empty fabric, seen by one owner and by some holders.
 package struct FabricWorld: Sendable {
-    package let owner: any OwnerFabric
+    package let owner: any Relay
     /// Who signs what the owner sends.
     package let member: NodeID
     /// At least two.
@@ -13,7 +13,7 @@ package struct FabricWorld: Sendable {
     package let close: @Sendable () async -> Void
 
     package init(
-        owner: any OwnerFabric, as member: NodeID, holders: [any HolderFabric],
+        owner: any Relay, as member: NodeID, holders: [any HolderFabric],
         wipe: (@Sendable () async throws -> Void)? = nil,
         close: @escaping @Sendable () async -> Void = {}
     ) {
@@ -25,7 +25,7 @@ package struct FabricWorld: Sendable {
     }
 }
 
-/// The contracts of `OwnerFabric` and `HolderFabric`, rule by rule.
+/// The contracts of `Relay` and `HolderFabric`, rule by rule.
 package enum FabricConformance: String, ConformanceRule {
     case publishedChunkCanBeFetched, missingChunkIsNil, largestChunkRoundTrips, sameBytesTwiceSucceed
     case otherBytesAreOccupied, foreignBytesGiveWayOrOccupy, freedChunkIsGone, freeingUnknownChunksIsFine
@@ -88,7 +88,7 @@ package enum FabricConformance: String, ConformanceRule {
         let world: FabricWorld
         let entropy = SeededEntropy(seed: 42)
         let time = TestTime()
-        var owner: any OwnerFabric { world.owner }
+        var owner: any Relay { world.owner }
         var first: any HolderFabric { world.holders[0] }
         var second: any HolderFabric { world.holders[1] }
 

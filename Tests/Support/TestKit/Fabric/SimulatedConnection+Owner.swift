@@ -1,7 +1,7 @@
 package import QuloudCore
 import Synchronization
 
-extension SimulatedConnection: OwnerFabric {
+extension SimulatedConnection: Relay {
     package func open(_ mailbox: MailboxID) async throws(FabricError) {
         try requireUp("open mailbox \(mailbox.short)")
         try await requireWork("open mailbox \(mailbox.short)")

@@ -152,18 +152,11 @@ extension OwnerContext {
 
     /// For work that own stores can do by themselves: if the broker is away now, it is not waited for.
     package func makingDoWithStores() async -> OwnerContext {
-        guard !settings.isAlone, !isExporting, !stores.attached.isEmpty, settings.brokerPatience > .zero else {
-            return self
-        }
-        var impatient = settings
-        impatient.brokerPatience = .zero
-        let context = reconfigured(impatient)
-        let answer = try? await time.limit(.seconds(5)) { try await context.fabric.brokerTime() }
-        return answer == nil ? context : self
+        await with(client.policyWithStores())
     }
 
     /// Whether work can go on with own stores after this error.
     package func isOnlyOfNetwork(_ error: any Error) -> Bool {
-        (error as? FabricError)?.isOfBroker == true && !stores.attached.isEmpty
+        client.goesOnWithStores(after: error)
     }
 }

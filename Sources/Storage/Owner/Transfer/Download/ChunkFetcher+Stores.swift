@@ -13,7 +13,7 @@ extension ChunkFetcher {
         let attached = context.stores.attached
         let (disks, buckets) = (attached.filter { !$0.store.site.isBucket }, attached.filter(\.store.site.isBucket))
         let isDrill = !context.settings.usesKeptChunks
-        guard isDrill || !buckets.isEmpty, !context.settings.isAlone, context.settings.brokerPatience > .zero,
+        guard isDrill || !buckets.isEmpty, !context.settings.isAlone, context.client.waitsForBroker,
             try await context.catalog.chunks([chunk])[chunk].map({ $0.spareNow >= 0 }) == true
         else { return StoreOrder(first: disks + buckets) }
         return isDrill ? StoreOrder(last: disks + buckets) : StoreOrder(first: disks, last: buckets)

@@ -74,7 +74,7 @@ package struct ChunkFetcher: Sendable {
         _ chunk: ChunkHandle, size: Int = 0, ref: ChunkRef? = nil,
         _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) async throws -> Value {
-        guard context.settings.asksHolders else { throw ChunkUnavailable(chunk: chunk.id, attempts: []) }
+        guard context.policy.asksHolders else { throw ChunkUnavailable(chunk: chunk.id, attempts: []) }
         let stores = context.stores.attached.isEmpty ? StoreOrder() : try await storeOrder(for: chunk.id)
         var search = Search(size: size)
         if let value = try await fromStores(stores.first, chunk, &search, body) { return value }

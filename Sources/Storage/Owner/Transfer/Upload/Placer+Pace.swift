@@ -17,7 +17,7 @@ extension Placer {
     /// Counts `step` as idle if the target has work and nothing shows that it advances.
     func noteWaiting(_ step: Duration) -> StallRule.Wait {
         let hasWork = queued > 0 || closed
-        let isSending = throttled > 0 || target.links?.isUploading == true
+        let isSending = offering > 0 && !(target.isPeers && context.broker.isInTrouble) || session.isUploading
         idle = hasWork && !isSending && !awaitsFurtherHolders ? idle + step : .zero
         return StallRule.Wait(idle: idle, allowance: target.usesLine ? lineAllowance : .zero)
     }

@@ -29,22 +29,11 @@ extension Placer {
                 let isWanted = flights[order.chunk.id]?.placement.isComplete == false
                 if isWanted, await !isHopeless(order) { orders.append(order) } else { await settle([order.chunk.id]) }
             }
-            try await publishBytes(orders)
             try await begin(orders)
         }
     }
 
-    private func publishBytes(_ orders: [Order]) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            for (number, order) in orders.enumerated() {
-                if number >= 3 { try await group.next() }
-                group.addTask { try await self.publishBytes(order) }
-            }
-            for try await _ in group {}
-        }
-    }
-
-    /// Asks for the chunks of an instalment, whose bytes can be fetched now.
+    /// Asks for the chunks of an instalment.
     private func begin(_ orders: [Order]) async throws {
         let candidates = await search.found
         guard !isOutOfSpace else { return await settle(orders.map(\.chunk.id)) }
@@ -67,25 +56,6 @@ extension Placer {
         for flight in begun {
             flight.placement.ticketsSent(now: context.time.uptime)
             flight.isPublished = true
-        }
-    }
-
-    func publishBytes(_ order: Order) async throws {
-        let fabric = target.fabric
-        let box = mailbox.id
-        if let links = target.links {
-            links.limitUploads(in: box, to: target.limits)
-        } else {
-            throttled += 1
-            defer { throttled -= 1 }
-            for limit in target.limits { try await limit.pass(order.sealed.count) }
-        }
-        do throws(FabricError) {
-            try await fabric.publish(order.sealed, as: order.chunk.id, in: box)
-        } catch {
-            // Somebody put other bytes in its place, or the broker is in between: it is tried again when no holder can use what is
-            // there, and one chunk must not end the run.
-            guard error.kind == .occupied else { throw error }
         }
     }
 
@@ -127,7 +97,11 @@ extension Placer {
             }
         }
         await settle(given)
-        try await TicketWriter(context: context, target: target, mailbox: mailbox.id).publish(calls)
+        guard !calls.isEmpty else { return }
+        let offers = try await TicketWriter(context: context, target: target, mailbox: mailbox.id).offers(for: calls)
+        offering += 1
+        defer { offering -= 1 }
+        for lost in try await session.offer(offers) { forgetPassages(of: lost) }
     }
 }
 
@@ -135,6 +109,6 @@ extension Placer.Flight {
     fileprivate func call(to address: TicketAddress, slot: Int) -> TicketWriter.Call {
         TicketWriter.Call(
             order: order, claim: claim, retrievalKey: retrievalKey, address: address, slot: slot,
-            mayShare: placement.round <= 2)
+            mayShare: placement.round <= 2, isDoubtful: placement.holders.isEmpty && placement.round > 2)
     }
 }

@@ -5,12 +5,10 @@ import QuloudCrypto
 extension Placer {
     /// Receives and counts until all is settled.
     func collect() async throws {
-        let fabric = target.fabric
-        let box = mailbox.id
         while !(closed && queued == 0) {
             try Task.checkCancellation()
             let asked = context.time.uptime
-            let deliveries = try await fabric.receipts(in: box, limit: Self.batch, wait: .milliseconds(250))
+            let deliveries = try await session.receipts(limit: Self.batch, wait: .milliseconds(250))
             quiet.note(poll: context.time.uptime - asked, now: context.time.uptime)
             if !deliveries.isEmpty { try await take(deliveries) }
             let ticked = context.time.uptime
@@ -22,16 +20,16 @@ extension Placer {
         try await stopIfOutOfSpace()
     }
 
-    func take(_ deliveries: [Delivery]) async throws {
+    func take(_ deliveries: [[UInt8]]) async throws {
         // A minute's receipts count as received at its beginning.
         if !(Duration.zero...Duration.seconds(60)).contains(context.clock.now.since(reception.since)) {
             reception = Reception(context)
         }
         var accepted: [AcceptedReplica] = []
         var done: [ChunkID] = []
-        var others: [Delivery] = []
+        var others: [[UInt8]] = []
         for delivery in deliveries {
-            guard let opened = try? ReceiptEnvelope.open(delivery.payload, with: mailbox.keys) else {
+            guard let opened = try? ReceiptEnvelope.open(delivery, with: mailbox.keys) else {
                 others.append(delivery)
                 continue
             }
@@ -43,9 +41,7 @@ extension Placer {
             confirmed(accepted.count)
         }
         await settle(done)
-        for delivery in others { try await takeRefusal(delivery.payload) }
-        // A delivery that could not be confirmed comes again, and its receipts are known then.
-        try? await target.fabric.settle(deliveries, .done)
+        for delivery in others { try await takeRefusal(delivery) }
     }
 
     func accept(_ signed: SignedReceipt, into accepted: inout [AcceptedReplica], done: inout [ChunkID]) {

@@ -8,8 +8,8 @@ extension Placer {
         guard now - lastTick >= .milliseconds(500) else { return }
         lastTick = now
         withdrawTickets(from: await search.dropGone())
-        if disruptionCount != disruptions { try await repeatCalls(now: now) }
-        if target.links?.isUploading == true { quiet.end(now: now) }
+        if session.disruptions != disruptions { try await repeatCalls(now: now) }
+        if session.isUploading { quiet.end(now: now) }
         withdrawTickets(from: try await search.replaceRetired())
         let candidates = await search.found
         var outstanding = outstanding()
@@ -41,7 +41,7 @@ extension Placer {
     /// The broker was away and may have lost tickets, or a link broke before its holder had fetched the chunks. That it
     /// took long says nothing of the nodes.
     private func repeatCalls(now: Duration) async throws {
-        disruptions = disruptionCount
+        disruptions = session.disruptions
         quiet.brokerReturned(now: now)
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
         for id in flights.filter(\.value.isPublished).keys {
@@ -67,35 +67,23 @@ extension Placer {
         let patience = target.settings.placement.returnPatience
         guard patience > .zero, !confirming.isDisjoint(with: flight.placement.asked) else { return false }
         let isStranded = needsAll && flight.placement.holders.isEmpty && flight.order.chunk.piece == nil
-        return context.time.uptime - quiet.since < (isStranded ? target.settings.brokerPatience : patience)
+        let longest = min(target.settings.placement.strandedPatience, context.client.brokerPatience)
+        return context.time.uptime - quiet.since < (isStranded ? longest : patience)
     }
 
-    /// Before anything is asked for again, the broker gets back what it forgot. The tickets follow some chunks at a time.
+    /// Some chunks at a time, since the broker may have to get their bytes again first.
     private func retry(_ steps: [(ChunkID, ChunkPlacement.Step)]) async throws {
         var ready: [(ChunkID, ChunkPlacement.Step)] = []
         var bytes = 0
         for (id, step) in steps {
             guard let flight = flights[id] else { continue }
-            if step != .giveUp {
-                try await restoreBytes(of: flight)
-                bytes += flight.order.sealed.count
-            }
+            if step != .giveUp { bytes += flight.order.sealed.count }
             ready.append((id, step))
             guard bytes >= instalmentBytes else { continue }
             try await perform(ready)
             (ready, bytes) = ([], 0)
         }
         try await perform(ready)
-    }
-
-    private func restoreBytes(of flight: Flight) async throws {
-        let id = flight.order.chunk.id
-        let has = (try? await target.fabric.has(id, in: mailbox.id)) ?? false
-        // Called again and again, and nobody could use it: perhaps what the broker has is not what was published.
-        let isDoubtful = flight.placement.holders.isEmpty && flight.placement.round > 2
-        guard !has || isDoubtful else { return }
-        try await publishBytes(flight.order)
-        forgetPassages(of: id)
     }
 
     /// What nodes were asked to take was not there: that it took long says nothing of their links.
@@ -123,7 +111,7 @@ extension Placer {
             gate.leave(charge(flight.order))
             conclude(flight.order.chunk, lacking: flight.order.wanted - placed)
         }
-        if !freed.isEmpty { await target.fabric.free(freed, in: mailbox.id) }
+        if !freed.isEmpty { await session.withdraw(freed) }
     }
 
     /// On how many nodes a chunk ended up.
@@ -175,7 +163,4 @@ extension Placer {
             try await NodeRequests(context).commit(own, winners: winners, of: mailbox.id, at: node)
         }
     }
-
-    /// Rises whenever tickets that are out may have become useless.
-    var disruptionCount: Int { target.isPeers ? context.broker.mended + (target.links?.interruptions ?? 0) : 0 }
 }

@@ -46,6 +46,7 @@ actor Placer {
     let context: OwnerContext
     nonisolated let target: UploadTarget
     let mailbox: OwnerMailbox
+    let session: UploadSession
     let confirmed: @Sendable (_ replicas: Int) -> Void
     let concluded: @Sendable (ChunkID, _ isThere: Bool) -> Void
     let gate: ByteGate
@@ -71,7 +72,7 @@ actor Placer {
     private(set) var hasFailed = false
     var quiet = QuietTime()
     var lastTick: Duration = .zero
-    /// `disruptionCount`, as far as it was seen to.
+    /// `UploadSession.disruptions`, as far as it was seen to.
     var disruptions = 0
     /// Holders that have confirmed a chunk in this run.
     var confirming: Set<NodeID> = []
@@ -97,8 +98,8 @@ actor Placer {
     nonisolated let window: Latest<Int>
     /// For how long the target has had work, and has made no progress.
     var idle = Duration.zero
-    /// Chunks that wait for a rate limit.
-    var throttled = 0
+    /// Offers that are on their way, or wait for a rate limit.
+    var offering = 0
     private var hasRested = false
 
     /// - Parameters:
@@ -112,6 +113,7 @@ actor Placer {
         self.context = context
         self.target = target
         self.mailbox = mailbox
+        session = context.client.upload(mailbox.id, over: target.local, limits: target.limits)
         self.confirmed = confirmed
         self.concluded = concluded
         self.memoryMax = memoryMax
@@ -186,17 +188,17 @@ actor Placer {
     /// that does not answer must not hold up the end.
     private func abandon() async {
         for id in flights.keys { forgetPassages(of: id) }
-        let (fabric, time, box) = (target.fabric, context.time, mailbox.id)
+        let (session, time) = (session, context.time)
         await Task {
             _ = try? await time.limit(.seconds(3)) {
-                try await withoutAwaitingCancellation { await fabric.close(box) }
+                try await withoutAwaitingCancellation { await session.close() }
             }
         }.value
     }
 
     private func placeAll() async throws -> PlacementSummary {
-        disruptions = disruptionCount
-        try await target.fabric.open(mailbox.id)
+        disruptions = session.disruptions
+        try await session.open()
         try await withThrowingTaskGroup(of: Void.self) { group in
             group.addTask { try await self.search.run() }
             group.addTask { try await self.pack() }
@@ -207,7 +209,7 @@ actor Placer {
             for try await _ in group {}
         }
         await dropSurplus()
-        await target.fabric.close(mailbox.id)
+        await session.close()
         return summary
     }
 

@@ -12,29 +12,30 @@ struct TicketWriter: Sendable {
         let slot: Int
         /// False once instalments have gone unanswered: the holder may have gone back to an older version.
         let mayShare: Bool
+        /// As in `Offer.Chunk`.
+        let isDoubtful: Bool
     }
 
     let context: OwnerContext
     let target: UploadTarget
     let mailbox: MailboxID
 
-    func publish(_ calls: [Call]) async throws {
-        guard !calls.isEmpty else { return }
+    func offers(for calls: [Call]) async throws -> [Offer] {
         let profiles = try await context.profiles()
-        var tickets: [Ticket] = []
+        var offers: [Offer] = []
         var shared: [NodeID: [Call]] = [:]
         for call in calls {
             // An older holder drops what it cannot parse, and any holder may read a lane.
             if case .node(let node) = call.address, call.mayShare, profiles[node]?.has(.packs) == true {
                 shared[node, default: []].append(call)
             } else {
-                tickets.append(try ticket([call]))
+                offers.append(try offer([call]))
             }
         }
         for (_, own) in shared.sorted(by: { $0.key < $1.key }) {
-            tickets += try Self.instalments(of: own, bytesMax: target.settings.placement.instalmentBytes).map(ticket)
+            offers += try Self.instalments(of: own, bytesMax: target.settings.placement.instalmentBytes).map(offer)
         }
-        try await target.fabric.publish(tickets)
+        return offers
     }
 
     /// An instalment ends with the chunk that brings it to `bytesMax`.
@@ -53,14 +54,21 @@ struct TicketWriter: Sendable {
     }
 
     /// In order of id, so that the holder does not learn a file's sequence of sizes.
-    private func ticket(_ calls: [Call]) throws -> Ticket {
+    private func offer(_ calls: [Call]) throws -> Offer {
         let calls = calls.sorted { $0.order.chunk.id < $1.order.chunk.id }
         let requests = try calls.map { try request($0).signed(with: $0.claim, entropy: context.entropy) }
         let ids = calls.map(\.order.chunk.id)
         let name = calls.count > 1 ? ChunkID(SHA256.hash(ids.flatMap(\.value.bytes))) : ids[0]
         let message = calls.count > 1 ? Instalment(requests).encoded : requests[0]
         guard !message.isEmpty, !requests.contains(where: \.isEmpty) else { throw FabricError.oversizedRequest }
-        return Ticket(address: calls[0].address, chunk: name, request: message)
+        return Offer(Ticket(address: calls[0].address, chunk: name, request: message), chunks: calls.map(chunk))
+    }
+
+    private func chunk(_ call: Call) -> Offer.Chunk {
+        let order = call.order
+        // The nodes that a piece must avoid hold other pieces.
+        let earlier = order.group == StoreRequest.noGroup ? order.excluded.sorted().prefix(Limits.excludedMax) : []
+        return Offer.Chunk(order.chunk.id, sealed: order.sealed, earlier: Array(earlier), isDoubtful: call.isDoubtful)
     }
 
     private func request(_ call: Call) -> StoreRequest {

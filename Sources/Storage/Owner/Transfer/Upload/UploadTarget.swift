@@ -4,7 +4,8 @@ import QuloudCore
 struct UploadTarget: Sendable {
     /// Nil for the peers.
     let store: KnownStore?
-    let fabric: any OwnerFabric
+    /// The way to a holder in this process; nil for the network.
+    let local: (any HolderChannel)?
     let links: (any DirectLinks)?
     let settings: OwnerSettings
     /// Empty unless the data crosses the internet line.
@@ -14,7 +15,7 @@ struct UploadTarget: Sendable {
     /// During an export, its disk is the only peer that takes data.
     init(peersOf context: OwnerContext) {
         store = nil
-        fabric = context.fabric
+        local = context.policy.exportDisk?.channel
         links = context.links
         settings = context.settings
         limits = [context.settings.up, context.limits.up].compactMap(\.self)
@@ -25,7 +26,7 @@ struct UploadTarget: Sendable {
     init?(_ store: KnownStore, of context: OwnerContext) {
         guard let holder = store.writable else { return nil }
         self.store = store
-        fabric = holder.fabric
+        local = holder.fabric
         links = nil
         settings = context.settings.forStore(store.store)
         limits = store.store.site.isBucket ? [settings.up, context.limits.up].compactMap(\.self) : []

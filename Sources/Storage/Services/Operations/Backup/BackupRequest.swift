@@ -98,8 +98,7 @@ package struct BackupRequest: Operation {
         task.checksSource = false
         // SQLite can copy only what is on a disk.
         task.copiesDatabases = false
-        // Shortens only the wait for a stranded upload: the fabric's own patience is fixed when the node opens.
-        settings.brokerPatience = min(settings.brokerPatience, .seconds(10))
+        settings.placement.strandedPatience = .seconds(10)
         task.accept = { try BackupStream.requireComplete($0) }
         return try await owner.tellingOfBackup("") { [task, settings] in
             try await owner.backUp(task, from: tree, with: settings, emit: emit)

@@ -1,7 +1,7 @@
 import Synchronization
 
 /// Knows when the current outage of the broker began, so that the calls of an operation share one timeout.
-final class OutageClock: Sendable {
+package final class OutageClock: Sendable {
     private struct State {
         var since: Duration?
         var lastRefusal = Duration.zero
@@ -16,15 +16,11 @@ final class OutageClock: Sendable {
     static let longAttempt = noticing * 4
 
     private let state = Mutex(State())
-    let patience: Duration
 
-    init(patience: Duration) { self.patience = patience }
-
-    /// A call that had merely been waiting for a slow node keeps at least a quarter of `patience`.
-    private var unnoticedMax: Duration { min(Self.noticing, patience * 3 / 4) }
+    package init() {}
 
     /// How many outages of one upload are timed separately. The upload itself may be what breaks the connection.
-    var interruptionsMax: Int { Int(patience / Self.noticing) }
+    static func interruptionsMax(_ patience: Duration) -> Int { Int(patience / noticing) }
 
     func succeeded(at now: Duration) {
         state.withLock { state in
@@ -35,8 +31,9 @@ final class OutageClock: Sendable {
 
     /// Notes that an attempt failed. The broker may have been silent for as long as the attempt took.
     /// - Returns: when the outage began.
-    func refused(attemptFrom start: Duration, at now: Duration) -> Duration {
-        let earliest = max(start, now - unnoticedMax)
+    func refused(attemptFrom start: Duration, at now: Duration, patience: Duration) -> Duration {
+        // A call that had merely been waiting for a slow node keeps at least a quarter of its patience.
+        let earliest = max(start, now - min(Self.noticing, patience * 3 / 4))
         return state.withLock { state in
             let ongoing: Duration? = start - state.lastRefusal <= Self.gapMax ? state.since : nil
             let since = ongoing ?? max(earliest, state.lastSuccess)

@@ -1,6 +1,6 @@
 import QuloudCore
 
-extension JetStreamOwnerFabric {
+extension JetStreamRelay {
     /// Answers that may wait to be read, for each question: more than one, for not every answer is from whom was asked.
     private static let answersMax = 256
     private static let answerBytesMax = 4 << 20

@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 
-extension JetStreamOwnerFabric {
+extension JetStreamRelay {
     /// A byte under a name of its own, stored and read again: the broker stamps what it stores.
     package func brokerTime() async throws(FabricError) -> Timestamp {
         let mailbox = MailboxID(RandomSource.bytes32())

@@ -1,44 +1,22 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
-/// An owner's fabric that takes a link where there is one, and the relay otherwise or when the link fails.
+/// Reaches holders over a link where there is one, and through the broker otherwise or when the link fails.
 ///
-/// A published chunk stays in memory. It goes to the relay only with a ticket whose holder cannot fetch it over a link.
-package final class LinkedOwnerFabric: OwnerFabric {
-    let relay: any OwnerFabric
+/// A chunk on offer stays in memory. It goes to the broker only with a ticket whose holder cannot fetch it over a link.
+/// Tickets and receipts always go through the broker.
+package final class LinkChannel: HolderChannel {
+    let relay: BrokerChannel
     let links: PeerLinks
     let offers = ChunkOffers()
 
-    package init(_ relay: any OwnerFabric, links: PeerLinks) {
+    package init(_ relay: BrokerChannel, links: PeerLinks) {
         (self.relay, self.links) = (relay, links)
         let supplier = PeerLinks.Supplier(
             supply: { [self] in await supply($1, $2, on: $0) }, lost: { [offers] in offers.interrupt($0) },
             hasBacklog: { [offers] in offers.hasBacklog })
         links.state.withLock { $0.supplier = supplier }
-    }
-
-    package func open(_ mailbox: MailboxID) async throws(FabricError) { try await relay.open(mailbox) }
-
-    package func close(_ mailbox: MailboxID) async {
-        offers.close(mailbox)
-        await relay.close(mailbox)
-    }
-
-    package func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [Delivery] {
-        try await relay.receipts(in: mailbox, limit: limit, wait: wait)
-    }
-
-    package func settle(_ deliveries: [Delivery], _ settlement: Settlement) async throws(FabricError) {
-        try await relay.settle(deliveries, settlement)
-    }
-
-    package func brokerTime() async throws(FabricError) -> Timestamp { try await relay.brokerTime() }
-
-    package func askAll<Answer: Sendable>(
-        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
-        accept: @Sendable ([UInt8]) -> Answer?
-    ) async throws(FabricError) -> [Answer] {
-        try await relay.askAll(kind, patience: patience, limit: limit, request: request, accept: accept)
     }
 
     package func ask<Answer: Sendable>(
@@ -82,11 +60,9 @@ package final class LinkedOwnerFabric: OwnerFabric {
     }
 }
 
-extension LinkedOwnerFabric: DirectLinks {
+extension LinkChannel: DirectLinks {
     package var isUploading: Bool { offers.isUploading }
     package var interruptions: Int { offers.interruptions }
-
-    package func limitUploads(in mailbox: MailboxID, to limits: [RateLimit]) { offers.limit(mailbox, to: limits) }
 
     /// A broker that meters the relay runs on this machine, so the way to it is local too.
     package func isLocal(_ node: NodeID) -> Bool {

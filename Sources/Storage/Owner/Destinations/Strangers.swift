@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 import Synchronization
 
 /// Tells an owner's friends from the holders of an open network. Whoever is not known as a friend is a stranger, so a
@@ -9,6 +10,7 @@ package final class Strangers: Sendable {
         var listedAt: Duration?
         /// They answer in the members' account without being on the roster.
         var neighbours: Set<NodeID> = []
+        var lastFailure: FabricError?
     }
 
     /// A stranger is called by this and the beginning of its id.
@@ -18,12 +20,18 @@ package final class Strangers: Sendable {
     private let isMember: @Sendable (NodeID) -> Bool
     private let askHost: @Sendable () async throws(FabricError) -> [NodeID]
     private let time: any TimeSource
+    private let note: @Sendable (Note) -> Void
+    /// Where a member reaches them; nil for a node that has joined by a link, and has no other account.
+    let account: BrokerChannel?
 
     /// - Parameter askHost: for the holders that this owner may use.
     package init(
-        time: any TimeSource, isMember: @escaping @Sendable (NodeID) -> Bool,
+        time: any TimeSource, account: BrokerChannel? = nil, note: @escaping @Sendable (Note) -> Void = { _ in },
+        isMember: @escaping @Sendable (NodeID) -> Bool,
         askHost: @escaping @Sendable () async throws(FabricError) -> [NodeID]
     ) {
+        self.account = account
+        self.note = note
         self.time = time
         self.isMember = isMember
         self.askHost = askHost
@@ -36,8 +44,10 @@ package final class Strangers: Sendable {
     /// The host has let it in, so its id has cost a proof of work.
     func isListed(_ node: NodeID) -> Bool { contains(node) && state.withLock { $0.listed.contains(node) } }
 
-    func note(neighbour node: NodeID) {
-        guard !isMember(node) else { return }
+    /// - Parameter answer: to a broadcast among the members.
+    func noteNeighbour(announcing answer: [UInt8]) {
+        guard account != nil, var reader = try? WireReader(answer, expecting: .announce) else { return }
+        guard let node: NodeID = try? reader.id(), !isMember(node) else { return }
         state.withLock { if $0.neighbours.count < Roster.membersMax { $0.neighbours.insert(node) } }
     }
 
@@ -53,15 +63,15 @@ package final class Strangers: Sendable {
         }
         state.withLock { $0.listedAt = time.uptime }
     }
-}
 
-extension OwnerContext {
-    package func isStranger(_ node: NodeID) -> Bool {
-        settings.strangers?.contains(node) == true && stores.isPeer(node) && !(isExporting && mayUpload(to: node))
-    }
-
-    /// Whether its announcements and receipts count. A stranger has no label, with which it could pose as a friend.
-    func believes(_ node: NodeID, labelled label: String) -> Bool {
-        !isStranger(node) || label.isEmpty && settings.strangers?.isListed(node) == true
+    /// For work in the strangers' account. Reports a failure once, and returns nil for it.
+    @discardableResult
+    func attempt<Value>(_ work: () async throws(FabricError) -> Value) async -> Value? {
+        do { return try await work() } catch {
+            if !Task.isCancelled, state.withLock({ exchange(&$0.lastFailure, with: error) })?.kind != error.kind {
+                note(Note(.brokerDelayed, "cannot reach strangers: \(error)"))
+            }
+            return nil
+        }
     }
 }

@@ -3,7 +3,7 @@ import QuloudCrypto
 
 /// The owner's side of the fabric, on a NATS server with JetStream. Uses two connections of its own: every node asked
 /// learns the inbox of the connection that asks, and that must not be the one to which the broker delivers.
-package final class JetStreamOwnerFabric: OwnerFabric {
+package final class JetStreamRelay: Relay {
     let link: FabricLink
     let asking: NATSConnection
     /// The way to the broker's store.
@@ -33,10 +33,10 @@ package final class JetStreamOwnerFabric: OwnerFabric {
     package static func connect(
         to broker: NATSSettings, as identity: Ed25519.KeyPair, settings: FabricSettings = FabricSettings(),
         log: @escaping FabricLog = { _ in }
-    ) async throws(FabricError) -> JetStreamOwnerFabric {
+    ) async throws(FabricError) -> JetStreamRelay {
         let link = try await FabricLink.open(broker, settings, log: log)
         do throws(NATSError) {
-            return JetStreamOwnerFabric(link, asking: try await .connect(broker), identity)
+            return JetStreamRelay(link, asking: try await .connect(broker), identity)
         } catch {
             await link.connection.close()
             throw FabricError(error)

@@ -1,0 +1,12 @@
+import QuloudCore
+
+extension OwnerContext {
+    package func isStranger(_ node: NodeID) -> Bool {
+        settings.strangers?.contains(node) == true && stores.isPeer(node) && !(isExporting && mayUpload(to: node))
+    }
+
+    /// Whether its announcements and receipts count. A stranger has no label, with which it could pose as a friend.
+    func believes(_ node: NodeID, labelled label: String) -> Bool {
+        !isStranger(node) || label.isEmpty && settings.strangers?.isListed(node) == true
+    }
+}

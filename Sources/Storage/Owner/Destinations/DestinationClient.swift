@@ -1,0 +1,145 @@
+import QuloudCore
+import QuloudRuntime
+import Synchronization
+
+/// The owner's only way to its destinations. It picks the channel for each, and deals with a broker that is away.
+///
+/// An own store or an export's disk is asked within the process. A stranger is asked in the strangers' account of the
+/// broker. A member is asked over a link if there is one, and through the broker otherwise. While the broker is away, a
+/// request waits for it, goes on over links, or fails at once, as the `RequestPolicy` says. Such a failure is never
+/// taken for a holder's silence.
+package struct DestinationClient: Asking, Broadcast {
+    /// What all clients of a process share.
+    final class Network: Sendable {
+        let broker: BrokerChannel
+        /// nil where everything goes through the broker.
+        let links: (any DirectLinks)?
+        let watch = BrokerWatch()
+        let outage = OutageClock()
+        /// Times the outages in which no holder is linked either.
+        let isolation = OutageClock()
+        let partialBroadcasts = Atomic(0)
+
+        init(broker: BrokerChannel, links: (any DirectLinks)?) {
+            self.broker = broker
+            self.links = links
+        }
+    }
+
+    /// As in `OwnerSettings`.
+    struct Settings: Sendable {
+        let brokerPatience: Duration
+        let linkPatience: Duration
+        let hasBroker: Bool
+        let isAlone: Bool
+        let strangers: Strangers?
+    }
+
+    /// The way to an own store, or why there is none now; nil for any other node.
+    typealias StoreChannel = @Sendable (NodeID) throws(FabricError) -> (any HolderChannel)?
+
+    let network: Network
+    let settings: Settings
+    let policy: RequestPolicy
+    let time: any TimeSource
+    let storeChannel: StoreChannel
+    let hasOpenStores: @Sendable () -> Bool
+
+    static let noNetwork = FabricError(.nobody, "this node is not in a network")
+
+    var members: any HolderChannel { network.links ?? network.broker }
+
+    /// nil for a node that is not in this process.
+    func localChannel(to node: NodeID) throws(FabricError) -> (any HolderChannel)? {
+        if let disk = policy.exportDisk, disk.node == node { return disk.channel }
+        return try storeChannel(node)
+    }
+
+    // MARK: One node
+
+    package func ask<Answer: Sendable>(
+        _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
+    ) async throws(FabricError) -> Answer {
+        if let local = try localChannel(to: node) {
+            return try await local.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        }
+        guard !settings.isAlone else { throw Self.noNetwork }
+        return try await despiteOutage { () throws(FabricError) in
+            guard let strangers = settings.strangers else {
+                return try await members.ask(node, kind, timeout: timeout, request: request, accept: accept)
+            }
+            return try await route(to: node, kind, among: strangers) { (channel) throws(FabricError) in
+                try await channel.ask(node, kind, timeout: timeout, request: request, accept: accept)
+            }
+        }
+    }
+
+    // MARK: Every node
+
+    /// What was heard before the broker went away counts: whoever answered need not answer again.
+    package func askAll<Answer: Sendable>(
+        _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable ([UInt8]) -> Answer?
+    ) async throws(FabricError) -> [Answer] {
+        // `accept` takes each node's answer only once, so those from before a failure have to be kept.
+        let heard = Gathered<Answer>()
+        @Sendable func keep(_ bytes: [UInt8]) -> Answer? {
+            let answer = accept(bytes)
+            if let answer { heard.add(answer) }
+            return answer
+        }
+        @Sendable func askThose(on broker: BrokerChannel) async throws(FabricError) {
+            let left = limit - heard.all.count
+            guard left > 0 else { return }
+            _ = try await broker.askAll(kind, patience: patience, limit: left, request: request) { bytes in
+                if broker === network.broker { settings.strangers?.noteNeighbour(announcing: bytes) }
+                return keep(bytes)
+            }
+        }
+        @Sendable func askBroker() async throws(FabricError) {
+            try await broadcast(wantsMore: { heard.all.count < limit }, askThose)
+        }
+        func askPatiently() async throws(FabricError) {
+            let cancellation = try await wait.retrying { () throws(FabricError) -> FabricError? in
+                let before = heard.all.count
+                do throws(FabricError) { try await askBroker() } catch {
+                    // A caller that has heard enough cancels, and its answers show that the broker works.
+                    guard Task.isCancelled, heard.all.count > before else { throw error }
+                    return error
+                }
+                return nil
+            }
+            if let cancellation { throw cancellation }
+        }
+        if let (node, disk) = policy.exportDisk {
+            _ = try? await disk.ask(node, kind, timeout: patience, request: request) { keep(Array($0)) }
+        }
+        guard !settings.isAlone, heard.all.count < limit else { return heard.all }
+        guard let links = fallbackLinks else {
+            try await askPatiently()
+            return Array(heard.all.prefix(limit))
+        }
+        // A holder that has lost the broker hears only its link.
+        var asksLinks = kind == .announce
+        do throws(FabricError) { try await askBroker() } catch {
+            guard error.isOfBroker else { throw error }
+            asksLinks = try await isLinkedBeforeBrokerReturns(links)
+            if !asksLinks { try await askPatiently() }
+            if asksLinks { network.partialBroadcasts.add(1, ordering: .sequentiallyConsistent) }
+        }
+        if asksLinks, case let left = limit - heard.all.count, left > 0 {
+            _ = await links.askLinked(kind, patience: patience, limit: left, request: request, accept: keep)
+        }
+        return Array(heard.all.prefix(limit))
+    }
+
+    /// Rises with each broadcast that only the linked holders heard. The silence of the others says nothing about them.
+    package var partialBroadcasts: Int { network.partialBroadcasts.load(ordering: .sequentiallyConsistent) }
+
+    /// A node without a network goes by its own clock.
+    package func brokerTime() async throws(FabricError) -> Timestamp {
+        guard !settings.isAlone else { return time.now }
+        return try await wait.retrying { () throws(FabricError) in try await network.broker.brokerTime() }
+    }
+}

@@ -1,0 +1,116 @@
+import QuloudCore
+import QuloudHolder
+import Synchronization
+
+/// Reaches a holder in the owner's own process: that of an own store, or of an export's disk.
+///
+/// A system call that hangs cannot be cancelled, so the holder answers in a task of its own, which is left behind when
+/// time is up. Time counts from the store's last progress: a long proof on a slow disk is no hang. While a task that was
+/// left behind has not returned and the store has not advanced, requests fail at once, so that they do not pile up.
+package final class LocalChannel: HolderChannel {
+    private let holder: AnswerQuestions
+    private let queues: LocalQueues
+    private let obstacle: @Sendable () -> FabricError?
+    /// The least that a request waits for progress. A disk takes half a minute to spin up.
+    private let answerPatience: Duration
+    /// The same for an upload. One object may take a bucket many minutes on a slow line.
+    private let writePatience: Duration
+    /// The requests that were left behind, and since when.
+    private let abandoned = Mutex((count: 0, since: Duration.zero))
+
+    /// Other requests may advance for ever while one is stuck.
+    private static let answerTimeMax: Duration = .seconds(3600)
+    private static let address = ReturnAddress("export")
+
+    /// - Parameters:
+    ///   - queues: the fabric of the holder.
+    ///   - obstacle: why the holder takes nothing now.
+    package init(
+        to holder: AnswerQuestions, over queues: LocalQueues, isBucket: Bool = false,
+        obstacle: @escaping @Sendable () -> FabricError? = { nil }
+    ) {
+        self.holder = holder
+        self.queues = queues
+        self.obstacle = obstacle
+        answerPatience = .seconds(isBucket ? 120 : 45)
+        writePatience = .seconds(isBucket ? 1800 : 120)
+    }
+
+    private var time: any TimeSource { queues.time }
+
+    package func ask<Answer: Sendable>(
+        _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
+        accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
+    ) async throws(FabricError) -> Answer {
+        try requireProgress()
+        let question = Question(
+            kind: kind, request: request(Self.address), returnAddress: Self.address, sender: queues.member)
+        // A download has other places to try, and comes back with more time.
+        let bytes = try await answer(question, within: kind == .retrieve ? timeout : max(timeout, answerPatience))
+        guard let answer = bytes?.withUnsafeBytes(accept) else {
+            throw FabricError(.timeout, "the disk did not answer a \(kind.rawValue) request")
+        }
+        return answer
+    }
+
+    package func open(_ mailbox: MailboxID, limits: [RateLimit]) { queues.open(mailbox, limits: limits) }
+
+    /// Offers in lanes are dropped: the only holder has been asked by name.
+    package func offer(_ offers: [Offer], in mailbox: MailboxID) async throws(FabricError) -> Set<ChunkID> {
+        try requireProgress()
+        for offer in offers where offer.holder == holder.context.keys.id {
+            do { try await queues.put(offer, in: mailbox) } catch { throw FabricError(.failed, "cancelled") }
+        }
+        return []
+    }
+
+    package func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [[UInt8]] {
+        let receipts = await queues.receipts(in: mailbox, limit: limit, wait: wait)
+        guard receipts.isEmpty else { return receipts }
+        if let failure = queues.failure(of: mailbox) ?? obstacle() { throw failure }
+        if let since = queues.awaited(in: mailbox), time.uptime - since > writePatience { throw hang(since: since) }
+        return []
+    }
+
+    package func withdraw(_ chunks: [ChunkID], in mailbox: MailboxID) { queues.withdraw(chunks, in: mailbox) }
+
+    package func close(_ mailbox: MailboxID) { queues.close(mailbox) }
+
+    private func answer(_ question: Question, within patience: Duration) async throws(FabricError) -> [UInt8]? {
+        let start = time.uptime
+        let answered = Promise<[UInt8]?>()
+        let work = Task { [holder] in answered.fulfil(.success(await holder.answer(question))) }
+        defer { work.cancel() }
+        while true {
+            let since = max(start, queues.progressAt)
+            let left = min(since + patience, start + max(patience, Self.answerTimeMax)) - time.uptime
+            guard left > .zero else {
+                abandon(work, stuckSince: since)
+                throw hang(since: since)
+            }
+            do {
+                if let answer = try await time.limit(left, { try await answered.value() }) { return answer }
+            } catch { throw FabricError(.failed, "cancelled") }
+        }
+    }
+
+    private func abandon(_ work: Task<Void, Never>, stuckSince since: Duration) {
+        abandoned.withLock { known in
+            if known.count == 0 || queues.progressAt > known.since { known.since = since }
+            known.count += 1
+        }
+        Task { [self] in
+            await work.value
+            abandoned.withLock { $0.count -= 1 }
+        }
+    }
+
+    private func requireProgress() throws(FabricError) {
+        let (count, since) = abandoned.withLock { $0 }
+        if count > 0, queues.progressAt <= since, time.uptime - since >= answerPatience { throw hang(since: since) }
+    }
+
+    private func hang(since: Duration) -> FabricError {
+        FabricError(.timeout, "it has not responded for \((time.uptime - since).components.seconds) s")
+    }
+}
