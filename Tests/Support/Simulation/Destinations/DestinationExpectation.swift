@@ -33,7 +33,6 @@ struct DestinationExpectation: Sendable {
     init(of trouble: DestinationTrouble, at route: DestinationCase.Route) {
         switch trouble {
         case .state(let state): self = route.isStore ? Self.ofStore(state, route) : Self.ofPeer(state)
-        case .staysBusy: self.init(.all, cause: ["503"], untrue: Self.absence)
         case .hungVolume: self.init(.all, cause: Self.silence + ["offline", "unusable"])
         // Each key file stands in for the other.
         case .crawling, .slow, .unreadable(.key), .unreadable(.keyCopy): self.init(.none)

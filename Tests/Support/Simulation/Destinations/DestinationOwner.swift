@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudFiles
 import QuloudMembership
 import QuloudOwner
 import QuloudPresentation
@@ -160,11 +161,12 @@ struct DestinationOwner: Sendable {
     }
 
     private static func ports(to destinations: [TestDestination], on disk: Disk) -> StorePorts {
-        StorePorts { site in
-            guard let found = destinations.first(where: { $0.store?.own.site == site }), let store = found.store else {
+        let watchdogs = destinations.map { DiskWatchdog($0.store?.own.site.place ?? "", time: $0.faults.time) }
+        return StorePorts { site in
+            guard let number = destinations.firstIndex(where: { $0.store?.own.site == site }), let place = destinations[number].store?.place else {
                 throw Failure(.notFound, "there is no store in \(site.place)")
             }
-            return FaultyMedium.wrapping(store.place.medium(), in: found.faults)
+            return FaultyMedium.wrapping(place.medium(), in: destinations[number].faults, under: watchdogs[number])
         } openIndex: { id in
             try await destinations.first { $0.id == id }?.faults.pass(.openIndex)
             let known = disk.indexes.value[id]

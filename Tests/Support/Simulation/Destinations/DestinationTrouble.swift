@@ -19,8 +19,6 @@ enum DestinationTrouble: Equatable, Sendable {
     }
 
     case state(DestinationState)
-    /// It is still busy at every deadline.
-    case staysBusy
     /// A peer's process runs, and its disk hangs.
     case hungVolume
     /// Every call takes seconds, and succeeds.
@@ -29,14 +27,13 @@ enum DestinationTrouble: Equatable, Sendable {
     case slow(Stage)
 
     static let all: [DestinationTrouble] =
-        DestinationState.allCases.map(Self.state) + [.staysBusy, .hungVolume, .crawling]
+        DestinationState.allCases.map(Self.state) + [.hungVolume, .crawling]
         + File.allCases.map(Self.unreadable) + Stage.allCases.map(Self.slow)
 
     var name: String {
         switch self {
         case .state(.readOnly): "read-only"
         case .state(let state): "\(state)"
-        case .staysBusy: "stays-busy"
         case .hungVolume: "hung-volume"
         case .crawling: "crawling"
         case .unreadable(let file): "unreadable-\(file.rawValue)"
@@ -48,7 +45,7 @@ enum DestinationTrouble: Equatable, Sendable {
     var precedesStart: Bool {
         switch self {
         case .unreadable, .slow: true
-        case .state, .staysBusy, .hungVolume, .crawling: false
+        case .state, .hungVolume, .crawling: false
         }
     }
 
@@ -57,7 +54,6 @@ enum DestinationTrouble: Equatable, Sendable {
         case .state(.refused) where route == .relayedMember:
             "the broker admits or refuses an owner for all members at once; `--members` covers that"
         case .state, .crawling, .unreadable(.pack), .slow(.head): nil
-        case .staysBusy: route == .bucket ? nil : "only a bucket says that it is busy; the others become unresponsive"
         case .hungVolume: route.isStore ? "a store has no process of its own, so this is `unresponsive`" : nil
         case .unreadable: route.isStore ? nil : "a peer reads only packs for an owner; its index has the rest"
         case .slow(.dial), .slow(.greeting): route == .linkedMember ? nil : "it has no link"

@@ -1,11 +1,12 @@
 import QuloudCore
+import QuloudFiles
 
 /// Packs behind `MediumFaults`.
 struct FaultyBlobs: BlobStore {
     let base: any BlobStore
     let faults: MediumFaults
     /// Nil for a peer, whose holder watches its disk by itself.
-    var watch: WatchedFaults?
+    var watchdog: DiskWatchdog?
 
     var appends: Bool { base.appends }
 
@@ -49,7 +50,7 @@ struct FaultyBlobs: BlobStore {
     }
 
     private func pass(_ call: MediumFaults.Call) async throws(BlobStoreError) {
-        if let watch { try await watch.pass(call) } else { try await faults.pass(call) }
+        try await faults.pass(call, under: watchdog)
     }
 
     private struct Batch: BlobBatch {
@@ -69,24 +70,23 @@ struct FaultyBlobs: BlobStore {
     }
 }
 
-/// A disk behind `MediumFaults`.
+/// A disk behind `MediumFaults`, with the real adapter's deadline.
 class FaultyMedium: StoreMedium, @unchecked Sendable {
     // SAFETY: immutable, and not final only for the sake of its one subclass.
-    private let watch: WatchedFaults
+    private let faults: MediumFaults
+    private let watchdog: DiskWatchdog
     private let base: any StoreMedium
 
-    fileprivate init(_ base: any StoreMedium, _ faults: MediumFaults) {
-        (self.base, watch) = (base, WatchedFaults(faults))
+    fileprivate init(_ base: any StoreMedium, _ faults: MediumFaults, _ watchdog: DiskWatchdog) {
+(self.base, self.faults, self.watchdog) = (base, faults, watchdog) }
+
+    static func wrapping(_ base: any StoreMedium, in faults: MediumFaults, under watchdog: DiskWatchdog) -> any StoreMedium {
+        guard let bucket = base as? any BucketMedium else { return FaultyMedium(base, faults, watchdog) }
+        return FaultyBucket(bucket: bucket, faults, watchdog)
     }
 
-    static func wrapping(_ base: any StoreMedium, in faults: MediumFaults) -> any StoreMedium {
-        guard let bucket = base as? any BucketMedium else { return FaultyMedium(base, faults) }
-        return FaultyBucket(bucket: bucket, faults)
-    }
-
-    var blobs: any BlobStore { FaultyBlobs(base: base.blobs, faults: faults, watch: watch) }
-    var delay: Latest<BlobStoreError?> { watch.delay }
-    private var faults: MediumFaults { watch.faults }
+    var blobs: any BlobStore { FaultyBlobs(base: base.blobs, faults: faults, watchdog: watchdog) }
+    var delay: Latest<BlobStoreError?> { watchdog.delay }
 
     func identity() async throws(BlobStoreError) -> NodeID? {
         try await pass(.identify)
@@ -142,16 +142,17 @@ class FaultyMedium: StoreMedium, @unchecked Sendable {
     func rest() -> Bool { base.rest() }
     func close() { base.close() }
 
-    fileprivate func pass(_ call: MediumFaults.Call) async throws(BlobStoreError) { try await watch.pass(call) }
+    fileprivate func pass(_ call: MediumFaults.Call) async throws(BlobStoreError) { try await faults.pass(call, under: watchdog) }
 }
 
+/// The S3 client keeps to the same deadlines over real HTTP, so the watchdog stands in for it.
 private final class FaultyBucket: FaultyMedium, BucketMedium, @unchecked Sendable {
     // SAFETY: immutable.
     private let bucket: any BucketMedium
 
-    init(bucket: any BucketMedium, _ faults: MediumFaults) {
+    init(bucket: any BucketMedium, _ faults: MediumFaults, _ watchdog: DiskWatchdog) {
         self.bucket = bucket
-        super.init(bucket, faults)
+        super.init(bucket, faults, watchdog)
     }
 
     func traits() async throws(BlobStoreError) -> BucketTraits {

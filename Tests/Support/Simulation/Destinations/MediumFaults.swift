@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudFiles
 
 /// Stands between a destination's code and its disk or bucket, and delays, blocks or fails calls.
 final class MediumFaults: Sendable {
@@ -25,8 +26,6 @@ final class MediumFaults: Sendable {
     struct Rule: Sendable {
         var effect: @Sendable (Call) -> Effect? = { _ in nil }
         var writeObstacle: String?
-        /// What a store's adapter says while calls wait.
-        var waitReason = "it does not answer"
         /// Overrides what the medium measures.
         var freeBytes: (@Sendable () -> Int64)?
     }
@@ -42,21 +41,26 @@ final class MediumFaults: Sendable {
 
     func set(_ rule: Rule) { state.update { $0 = (rule, $0.number + 1) } }
 
-    func holdsUp(_ call: Call) -> Bool {
-        switch rule.effect(call) {
-        case .delay, .hang: true
-        case .fail, nil: false
+    /// Waits in a task of its own, which cancellation does not reach, just as it does not reach a system call.
+    func pass(_ call: Call, under watchdog: DiskWatchdog? = nil) async throws(BlobStoreError) {
+        let (rule, number) = state.value
+        let effect = rule.effect(call)
+        if case .fail(let error) = effect { throw error }
+        guard effect != nil || watchdog?.delay.value != nil else { return }
+        guard let watchdog else { return await Task { await suffer(effect, of: number) }.value }
+        try await watchdog.run { (running: DiskWatchdog.Call<Void>) in
+            Task {
+                await suffer(effect, of: number)
+                running.end(.success(()))
+            }
         }
     }
 
-    /// Waits in a task of its own, which cancellation does not reach, just as it does not reach a system call.
-    func pass(_ call: Call) async throws(BlobStoreError) {
-        let (rule, number) = state.value
-        switch rule.effect(call) {
-        case nil: return
-        case .delay(let delay): await Task { try? await time.sleep(for: delay) }.value
-        case .hang: await Task { try? await state.wait { $0.number != number } }.value
-        case .fail(let error): throw error
+    private func suffer(_ effect: Effect?, of ruleNumber: Int) async {
+        switch effect {
+        case .delay(let delay): try? await time.sleep(for: delay)
+        case .hang: try? await state.wait { $0.number != ruleNumber }
+        case .fail, nil: break
         }
     }
 

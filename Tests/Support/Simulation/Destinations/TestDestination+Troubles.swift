@@ -11,7 +11,6 @@ extension TestDestination {
     private static let spinUp: Duration = .seconds(12)
     private static let slowCall: Duration = .seconds(15)
     private static let slowMessage: Duration = .seconds(4)
-    private static let overloaded = "HTTP 503 SlowDown; the service is overloaded or down"
     private static let forbidden = BlobStoreError(
         .absent, "HTTP 403 AccessDenied; check the key, its permissions and the bucket's quota", cause: .refused)
     private static let unconnected = BlobStoreError(
@@ -27,8 +26,6 @@ extension TestDestination {
     func cause(_ trouble: DestinationTrouble, for owner: NodeID) -> Remedy {
         switch trouble {
         case .state(let state): cause(state, for: owner)
-        case .staysBusy:
-            impose(MediumFaults.Rule(effect: { $0 == .openIndex ? nil : .hang }, waitReason: Self.overloaded))
         case .hungVolume: strike { _ in .hang }
         case .crawling: strike { _ in .delay(.seconds(1)) }
         case .unreadable(let file): strike { Self.reads(file, $0) ? .fail(Self.unreadable) : nil }
