@@ -163,7 +163,9 @@ struct DestinationOwner: Sendable {
     private static func ports(to destinations: [TestDestination], on disk: Disk) -> StorePorts {
         let watchdogs = destinations.map { DiskWatchdog($0.store?.own.site.place ?? "", time: $0.faults.time) }
         return StorePorts { site in
-            guard let number = destinations.firstIndex(where: { $0.store?.own.site == site }), let place = destinations[number].store?.place else {
+            guard let number = destinations.firstIndex(where: { $0.store?.own.site == site }),
+                let place = destinations[number].store?.place
+            else {
                 throw Failure(.notFound, "there is no store in \(site.place)")
             }
             return FaultyMedium.wrapping(place.medium(), in: destinations[number].faults, under: watchdogs[number])

@@ -78,9 +78,12 @@ class FaultyMedium: StoreMedium, @unchecked Sendable {
     private let base: any StoreMedium
 
     fileprivate init(_ base: any StoreMedium, _ faults: MediumFaults, _ watchdog: DiskWatchdog) {
-(self.base, self.faults, self.watchdog) = (base, faults, watchdog) }
+        (self.base, self.faults, self.watchdog) = (base, faults, watchdog)
+    }
 
-    static func wrapping(_ base: any StoreMedium, in faults: MediumFaults, under watchdog: DiskWatchdog) -> any StoreMedium {
+    static func wrapping(_ base: any StoreMedium, in faults: MediumFaults, under watchdog: DiskWatchdog)
+        -> any StoreMedium
+    {
         guard let bucket = base as? any BucketMedium else { return FaultyMedium(base, faults, watchdog) }
         return FaultyBucket(bucket: bucket, faults, watchdog)
     }
@@ -142,7 +145,9 @@ class FaultyMedium: StoreMedium, @unchecked Sendable {
     func rest() -> Bool { base.rest() }
     func close() { base.close() }
 
-    fileprivate func pass(_ call: MediumFaults.Call) async throws(BlobStoreError) { try await faults.pass(call, under: watchdog) }
+    fileprivate func pass(_ call: MediumFaults.Call) async throws(BlobStoreError) {
+        try await faults.pass(call, under: watchdog)
+    }
 }
 
 /// The S3 client keeps to the same deadlines over real HTTP, so the watchdog stands in for it.
