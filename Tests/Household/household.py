@@ -23,6 +23,7 @@ sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser", "../scripts/lib")]
 import break_in
 import clusters
+import damaged_disk
 import database_releases
 import delegate
 import disasters
@@ -85,6 +86,7 @@ STORIES = {
     "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
+    "disk-damaged": damaged_disk.story,
     "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.

@@ -134,6 +134,14 @@ import Testing
                 }
                 try await home.perform(DrillRequest(files: 100))
             }, commands: ["audit", "repair", "drill"]),
+        .drillUnfinished: Row(
+            cause: { home in
+                for holder in home.holders { holder.connection.setCut(true) }
+                await #expect(throws: (any Error).self) { try await home.perform(DrillRequest()) }
+            },
+            act: { home in
+                for holder in home.holders { holder.connection.setCut(false) }
+            }, commands: ["drill"]),
         .chunksLost: Row(
             cause: { home in
                 for holder in home.holders { holder.blobs.empty() }
@@ -253,7 +261,7 @@ import Testing
         .keyUnobtainable, .keyReleased, .grantFull, .leasesEnding, .settingsUnsaved, .configurationChanged,
         .logsStuck, .ownerMissing, .versionIncompatible, .portUnmapped, .workerRevoked, .keysOld, .repairTokenEnds,
         .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck, .componentFailed, .stateDamaged,
-        .restartNeeded,
+        .restartNeeded, .ownStoreDamaged, .auditFailed,
     ]
 
     @Test func everyFindingHasARow() {

@@ -1,11 +1,11 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudOwner
 import QuloudPresentation
 import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
+@testable import QuloudOwner
 @testable import QuloudServices
 
 /// Status claims of a bucket only what the node has seen, and work that fails holds up no other.
@@ -16,7 +16,7 @@ import Testing
         let passes = Latest(0)
         let refusesLocks = Latest(false)
         private let id: NodeID
-        private let index = InMemoryChunkIndex()
+        let index = InMemoryChunkIndex()
         private var chores = StoreChores()
         private var keeper: StoreKeeper?
 
@@ -177,6 +177,61 @@ import Testing
             home.time.live(Home.day)
             try await bucket.tend(minutes: 20)
             #expect(try await home.alarms().contains { $0.name == .ownStoreFailed && $0.text.contains("archived") })
+        }
+    }
+
+    @Test(arguments: ["audit", "drill", "restore"]) func damageIsReportedWhateverMeetsIt(work: String) async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            #expect(try await bucket.finding(.ownStoreDamaged) == nil)
+            let dump = try #require(TreePath(Array("home/db.gz".utf8)))
+            let entry = try await home.node().owner().browser.entry(at: dump, in: home.catalog.snapshots()[0])
+            let chunk: ChunkID? = entry?.record.segments[0].chunk.id
+            for holding in try await bucket.index.holdings(after: nil, limit: 1000) where holding.chunk == chunk {
+                bucket.place.blobs.tamper(with: holding.key) { $0[$0.count - 1] ^= 1 }
+            }
+            switch work {
+            case "audit": try await home.perform(AuditRequest(node: "cloud"))
+            case "drill": try await home.perform(DrillRequest(files: 1000))
+            default: _ = try? await home.restored()
+            }
+            try await home.perform(HealRequest())
+            let status = try await bucket.status()
+            #expect(status.lackingChunks == 0 && status.record?.failures == 1)
+            #expect(try await bucket.text().contains("1 lost or damaged"))
+            try await home.perform(AuditRequest())
+            #expect(try await bucket.finding(.ownStoreDamaged)?.severity == .attention, "a listing reads nothing")
+            try await home.perform(AuditRequest(node: "cloud"))
+            #expect(try await bucket.finding(.ownStoreDamaged)?.severity == .note)
+            home.time.pass(Home.day * 31)
+            #expect(try await bucket.finding(.ownStoreDamaged) == nil)
+        }
+    }
+
+    @Test func aListingThatFailsInAnAuditIsAnAlarmUntilOneSucceeds() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            bucket.place.blobs.setAbsent(true)
+            let report = try await home.perform(AuditRequest())
+            #expect(report.loss?.message.contains("store cloud") == true && report.listedStores == [])
+            #expect(try await bucket.finding(.ownStoreFailed)?.severity == .attention)
+            bucket.place.blobs.setAbsent(false)
+            await (try home.node().owner()).context.stores.lookAgain.value()
+            try await bucket.tend()
+            #expect(try await bucket.finding(.ownStoreFailed) == nil)
+        }
+    }
+
+    @Test func anAuditThatEndsWithAnErrorIsAnAlarmUntilOneFinishes() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            let (owner, failure) = (try await home.node().owner(), Failure(.failed, "input/output error"))
+            await #expect(throws: CancellationError.self) {
+                try await owner.checking(.audit) { throw CancellationError() }
+            }
+            #expect(try await bucket.finding(.auditFailed) == nil)
+            await #expect(throws: failure) { try await owner.checking(.audit) { throw failure } }
+            try await bucket.open(lockDays: 0)
+            #expect(try await home.alarms().contains { $0.name == .auditFailed && $0.text.contains("input/output") })
+            try await home.perform(AuditRequest())
+            #expect(try await bucket.finding(.auditFailed) == nil)
         }
     }
 

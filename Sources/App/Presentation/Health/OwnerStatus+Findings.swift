@@ -9,6 +9,7 @@ extension OwnerStatus {
         findings += chunkFindings
         findings += setFindings(time)
         findings += drillFindings(time)
+        findings += (failedChecks ?? []).map { $0.finding(time) }
         if let age = backupAge(time) { findings.append(age) }
         findings += holderFindings(time)
         findings += fullHolders.findings

@@ -32,6 +32,7 @@ extension StoreStatus {
                 .note, .ownStoreBehind, "some snapshots cannot be restored from store \(name) alone\(lack)",
                 "if another disk has that data, plug both in at the same time")
         }
+        if let damage = damageFinding(time) { findings.append(damage) }
         if needsOldPhrase {
             add(
                 .attention, .ownStoreOldPhrase, "store \(name) still opens only with the previous recovery phrase",

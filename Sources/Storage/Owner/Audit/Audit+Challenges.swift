@@ -131,10 +131,13 @@ extension Audit {
             }
             if standing.trashedUntil != nil { trashed.append(replica) }
         }
-        let changed = try await context.catalog.apply(changes)
+        let changed = try await context.apply(verdicts: changes)
         for replica in changed { count(replica) }
         try await countLost(changes, besides: Set(changed.map(\.id)))
-        records[node, default: NodeRecord()] += NodeRecord(changes, after: response.took)
+        var record = NodeRecord()
+        record.proofs = asked.count { $0.verdict.evidence == .proof }
+        (record.challenges, record.milliseconds) = (1, response.took.wholeMilliseconds)
+        records[node, default: NodeRecord()] += record
         if !trashed.isEmpty { try await renew(trashed: trashed, at: node) }
         try await rolls.note(answered: [node], challenge: true)
         progress.update {
@@ -166,21 +169,5 @@ extension Audit {
         for change in condemned {
             if let row = rows[change.chunk]?.first(where: { $0.node == change.node }) { count(row) }
         }
-    }
-}
-
-extension NodeRecord {
-    /// Of one challenge that was answered.
-    fileprivate init(_ changes: [ReplicaChange], after took: Duration) {
-        self.init()
-        for change in changes {
-            switch change.verb {
-            case .prove: proofs += 1
-            // A lease that ended is the owner's own fault.
-            case .lose(let reason, _) where change.known.counts && reason != .expired: failures += 1
-            case .lose, .suspect, .postpone, .hasten, .lease: break
-            }
-        }
-        (challenges, milliseconds) = (1, took.wholeMilliseconds)
     }
 }

@@ -49,7 +49,7 @@ extension Audit {
                 }
             }
             misses += 1
-            for changed in try await context.catalog.apply([judge(replica, .excuse)]) { count(changed) }
+            for changed in try await context.apply(verdicts: [judge(replica, .excuse)]) { count(changed) }
         }
         if !isUnasked(node) { silent.remove(node) }
     }

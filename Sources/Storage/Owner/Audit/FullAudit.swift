@@ -54,6 +54,7 @@ extension Audit {
         if wanted == nil { progress.update { $0.total = holders.reduce(0) { $0 + $1.replicas.counting } } }
         let large = holders.filter { resumes && $0.replicas.counting >= context.settings.largeFrom }.map(\.node.id)
         let earlier = try await FullAudit.all(in: context).filter { large.contains($0.key) }
+        let losses = try await context.observed(LossRecord.self)
         for holder in large where earlier[holder] == nil {
             try await context.keep(FullAudit(began: context.time.now), of: holder.description)
         }
@@ -65,6 +66,18 @@ extension Audit {
             try await audit(open.filter { wanted?($0.chunk) ?? true })
         }
         for holder in large { try await context.catalog.keep(nil, as: .fullAudit, of: holder.description) }
+        if wanted == nil { try await clear(losses, of: answering.subtracting(earlier.keys)) }
+    }
+
+    /// Ends the alarm about earlier losses where this audit has proved everything.
+    private func clear(_ losses: [String: LossRecord], of audited: Set<NodeID>) async throws(CatalogError) {
+        guard !losses.isEmpty, result.suspect.count < AuditResult.suspectMax else { return }
+        let clean = audited.subtracting(silent).subtracting((result.lost + result.suspect).map(\.node))
+        // Other work may have met a loss meanwhile.
+        let now = try await context.observed(LossRecord.self)
+        for node in clean.sorted().map(\.description) where losses[node] != nil && losses[node] == now[node] {
+            try await context.catalog.keep(nil, as: .loss, of: node)
+        }
     }
 
     private func countProvedEarlier(_ count: Int) {

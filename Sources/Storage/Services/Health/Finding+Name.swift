@@ -15,6 +15,8 @@ extension Finding {
         case snapshotsUnlearnt = "snapshots_unlearnt"
         case drillFailed = "drill_failed"
         case drillOld = "drill_old"
+        case drillUnfinished = "drill_unfinished"
+        case auditFailed = "audit_failed"
         case headThin = "head_thin"
         case historyOld = "history_old"
         case historyForked = "history_forked"
@@ -88,6 +90,7 @@ extension Finding {
         case ownStoreBehind = "own_store_behind"
         case ownStoreFailed = "own_store_failed"
         case ownStoreFull = "own_store_full"
+        case ownStoreDamaged = "own_store_damaged"
         case ownStoreOldPhrase = "own_store_old_phrase"
         case ownStoreSameDisk = "own_store_same_disk"
         case bucketRules = "bucket_rules"
@@ -121,6 +124,8 @@ extension Finding.Name {
         case .snapshotsUnlearnt: ("snapshots", "The file lists of some snapshots have not been recovered yet.")
         case .drillFailed: ("drill", "A drill could not restore some files correctly.")
         case .drillOld: ("drill", "A drill is overdue.")
+        case .drillUnfinished: ("drill", "A drill ended with an error before it had a result.")
+        case .auditFailed: ("audit", "An audit ended with an error before it had a result.")
         case .headThin: ("recovery", "Too few holders have the catalog head, which a recovery starts from.")
         case .historyOld: ("history", "This machine does not have the newest snapshot list.")
         case .historyForked:
@@ -202,6 +207,7 @@ extension Finding.Name {
         case .ownStoreFull: ("stores", "An own store has no space left.")
         case .ownStoreOldPhrase:
             ("stores", "An own store has not been attached since the recovery phrase was replaced.")
+        case .ownStoreDamaged: ("stores", "An own store has lost or damaged replicas in the last 30 days.")
         case .ownStoreSameDisk: ("stores", "An own store is on the disk of the data directory or of a backup set.")
         case .bucketRules:
             ("stores", "A bucket's rules delete its objects or never its old versions, or cannot be checked.")

@@ -287,17 +287,26 @@ package actor OwnerSchedule {
         let last = Dictionary(
             try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
             uniquingKeysWith: { $1 })
+        let unfinished = try await owner.failedChecks().filter { $0.check == .drill }.map(\.set)
+        var failure: (any Error)?
         for snapshot in try await owner.newestOfEachSet() {
-            if let at = last[snapshot.notes.set].flatMap(\.self),
+            if let at = last[snapshot.notes.set].flatMap(\.self), !unfinished.contains(snapshot.notes.set),
                 context.time.now.since(at) < context.settings.drillWithin * (context.isQuietTime ? 0.75 : 0.5)
             {
                 continue
             }
-            _ = try await perform("drill", of: snapshot.notes.set) {
-                try await $0.drill(snapshot, files: OwnerService.filesPerDrill, observer: self.observer)
+            do {
+                _ = try await perform("drill", of: snapshot.notes.set) {
+                    try await $0.drill(snapshot, files: OwnerService.filesPerDrill, observer: self.observer)
+                }
+            } catch {
+                // The other sets still get their drills.
+                try Task.checkCancellation()
+                failure = failure ?? error
             }
         }
         try await owner.announce(.setsDrilled(observer))
+        if let failure { throw failure }
     }
 
     /// Once a day, where rules forget snapshots.

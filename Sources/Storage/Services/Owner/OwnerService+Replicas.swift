@@ -16,8 +16,10 @@ extension OwnerService {
         let context = await context.makingDoWithStores()
         let (result, took) = try await timed {
             try await taking(.audit, observer) { observer in
-                try await Audit(context.withoutWaiting, tree: tree, fromSource: fromSource, observer: observer)
-                    .run(scope, only: wanted)
+                try await checking(.audit) {
+                    try await Audit(context.withoutWaiting, tree: tree, fromSource: fromSource, observer: observer)
+                        .run(scope, only: wanted)
+                }
             }
         }
         await tell(result, took)

@@ -37,6 +37,8 @@ extension OwnerService {
         status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
         status.add(try await context.records())
         if status.snapshots == 0, try await !context.catalog.forgotten().isEmpty { status.hasForgotten = true }
+        let failed = try await failedChecks()
+        status.failedChecks = failed.isEmpty ? nil : failed
         status.work = board.work
         status.stores = try await storeStatuses()
         if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }

@@ -118,6 +118,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var holders: [Holder]
     package var sets: [SetReport] = []
     package var drills: [Drill] = []
+    /// Audits and drills that could not finish; nil if there are none.
+    package var failedChecks: [FailedCheck]?
     /// The results of database drills; nil if there has been none.
     package var databases: Databases?
     /// The maximum age of the last drill; nil if there is no limit.

@@ -85,7 +85,7 @@ struct StoreComparison: Sendable {
 
     private func lose(_ replicas: [Replica]) async throws -> Int {
         let changes = replicas.map { ReplicaChange($0, .lose(.admitted, at: context.time.now)) }
-        return changes.isEmpty ? 0 : try await context.catalog.apply(changes).count
+        return changes.isEmpty ? 0 : try await context.apply(verdicts: changes).count
     }
 
     private func tell(lost count: Int) {

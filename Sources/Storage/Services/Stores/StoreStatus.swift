@@ -69,6 +69,10 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var soleBytes: Int64?
     /// Regular work that failed the last time; nil if there is none.
     package var failing: [ChoreFailure]?
+    /// How it did in the last 30 days; nil if nothing is known.
+    package var record: OwnerStatus.Record?
+    /// When it was last found to have lost or damaged a replica; nil once a full audit of it has passed.
+    package var lostAt: Int64?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }

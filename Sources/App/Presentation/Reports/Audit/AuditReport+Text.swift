@@ -51,6 +51,14 @@ extension AuditReport {
     private var storeShortfall: Failure? {
         guard let stores else { return nil }
         if let failed = stores.filter({ $0.state == .failed }).shortfall { return failed }
+        let unchecked = stores.flatMap { store in
+            (store.failing ?? []).filter { $0.wasRequested == true && store.state == .attached }.map {
+                "\($0.chore.title) failed in store \(store.name): \($0.problem)"
+            }
+        }
+        guard unchecked.isEmpty else {
+            return Failure(.partly, unchecked, hint: "remove the cause, then run `quloud audit` again")
+        }
         if let thin = stores.first(where: { $0.state == .attached && $0.lackingChunks > 0 && !$0.isCurrent }) {
             return Failure(
                 .partly, "store \(thin.name) lacks \(HumanText.count(thin.lackingChunks, "chunk"))",

@@ -11,10 +11,11 @@ extension [StoreStatus] {
             ])
         }
         var facts = Facts()
-        for store in self {
-            if let text = store.bucketChecks(time) { facts.add(SafeText.line(store.name), text) }
+        let lines = flatMap { store in
+            [store.bucketChecks(time), store.recordText].compactMap(\.self).map { (name: store.name, text: $0) }
         }
-        return table.text + (contains { $0.bucketChecks(time) != nil } ? "\n" + facts.text : "")
+        for line in lines { facts.add(SafeText.line(line.name), line.text) }
+        return table.text + (lines.isEmpty ? "" : "\n" + facts.text)
     }
 
     /// With what is wrong, and what to do.

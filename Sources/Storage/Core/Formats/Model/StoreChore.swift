@@ -31,6 +31,8 @@ package struct ChoreFailure: Codable, Sendable, Equatable {
     package var since: Int64
     /// How often it has failed in a row.
     package var count: Int
+    /// It has also failed in a check that the user asked for; otherwise absent. A restart forgets this.
+    package var wasRequested: Bool?
 
     package init(_ chore: StoreChore, _ problem: String, since: Int64, count: Int) {
         (self.chore, self.problem, self.since, self.count) = (chore, problem, since, count)
@@ -39,19 +41,21 @@ package struct ChoreFailure: Codable, Sendable, Equatable {
     /// A provider bills each attempt, which may be a request for every object.
     package var pause: Duration { .seconds(min(60 << min(count, 10), 12 * 3600)) }
 
-    /// It has outlasted a quarter of an hour of retries.
-    package var isLasting: Bool { count >= 4 }
+    /// It has outlasted a quarter of an hour of retries, or the user has seen it fail.
+    package var isLasting: Bool { count >= 4 || wasRequested == true }
 }
 
 extension [ChoreFailure] {
     package func of(_ chore: StoreChore) -> ChoreFailure? { first { $0.chore == chore } }
 
     /// - Parameter problem: nil for a success.
-    package mutating func note(_ chore: StoreChore, problem: String?, at now: Timestamp) {
+    package mutating func note(_ chore: StoreChore, problem: String?, at now: Timestamp, wasRequested: Bool = false) {
         let earlier = of(chore)
         removeAll { $0.chore == chore }
         guard let problem else { return }
         let count = Swift.min(earlier?.count ?? 0, 1 << 20) + 1
-        append(ChoreFailure(chore, problem, since: earlier?.since ?? now.milliseconds, count: count))
+        var failure = ChoreFailure(chore, problem, since: earlier?.since ?? now.milliseconds, count: count)
+        failure.wasRequested = wasRequested ? true : earlier?.wasRequested
+        append(failure)
     }
 }

@@ -39,7 +39,7 @@ package struct RetrievalFault: Codable, Sendable, Equatable {
                 .first { $0.node.description == fault.node && $0.since.milliseconds == fault.since }
                 .map { fault.change(to: $0, context.terms) }
         }
-        _ = try await context.catalog.apply(changes)
+        try await context.apply(verdicts: changes)
     }
 }
 

@@ -29,7 +29,7 @@ extension OwnerContext {
         try await keep(record, of: series.key)
     }
 
-    func keep<Record: Observation>(_ record: Record, of subject: String) async throws(CatalogError) {
+    package func keep<Record: Observation>(_ record: Record, of subject: String) async throws(CatalogError) {
         var writer = WireWriter()
         record.write(to: &writer)
         try await catalog.keep(writer.bytes, as: Record.kind, of: subject)
@@ -61,5 +61,7 @@ extension WireReader {
         try all { (reader) throws(WireError) in try reader.treePath() }
     }
 
-    mutating func longText() throws(WireError) -> String { String(decoding: try long(limit: .max), as: UTF8.self) }
+    package mutating func longText() throws(WireError) -> String {
+        String(decoding: try long(limit: .max), as: UTF8.self)
+    }
 }

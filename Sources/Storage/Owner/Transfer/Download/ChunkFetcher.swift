@@ -274,7 +274,7 @@ package struct ChunkFetcher: Sendable {
         guard let fault = RetrievalFault(replica, error) else { return }
         context.attendance.faults.note(fault)
         // A restore goes on without its own notes.
-        _ = try? await context.catalog.apply([fault.change(to: replica, context.terms)])
+        _ = try? await context.apply(verdicts: [fault.change(to: replica, context.terms)])
     }
 
     static func describe(_ error: any Error) -> String {

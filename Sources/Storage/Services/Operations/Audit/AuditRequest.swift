@@ -31,8 +31,9 @@ package struct AuditRequest: Operation {
             try (try? owner.store(named: $0))?.id ?? node.friends.node(called: $0) ?? Self.node($0, among: known)
         }
         let stores = owner.context.stores.all.filter { $0.store.role != nil && (chosen == nil || chosen == $0.id) }
-        for store in stores where store.store.site.isBucket { try await owner.list(store) }
-        for store in stores { try await owner.checkHead(of: store) }
+        try await withThrowingDiscardingTaskGroup { group in
+            for store in stores { group.addTask { try await owner.checkOnRequest(store) } }
+        }
         let scope: Audit.Scope = sample.map { .sample($0) } ?? .all(on: chosen)
         let prefix = chunk?.lowercased() ?? ""
         let isWanted: @Sendable (ChunkID) -> Bool = { $0.description.hasPrefix(prefix) }
@@ -62,8 +63,10 @@ package struct AuditRequest: Operation {
             report.stores = try await owner.storeStatuses()?.filter { one in
                 stores.contains { $0.store.name == one.name }
             }
-            report.listedStores = stores.filter { $0.store.site.isBucket && $0.attached != nil && chosen == nil }
-                .map(\.store.name)
+            let listed = report.stores?.filter {
+                $0.bucket != nil && $0.state == .attached && $0.failing?.of(.listing) == nil && chosen == nil
+            }
+            report.listedStores = listed?.map(\.name)
         }
         return report
     }

@@ -66,7 +66,9 @@ extension OwnerService {
         try await requireDisks(to: "run a drill")
         let (result, took) = try await timed {
             try await board.showing(.drill, snapshot.notes.set, to: observer) { shown in
-                try await Drill(context, tree: tree, observer: shown.observer).run(snapshot, files: files)
+                try await checking(.drill, of: snapshot.notes.set) {
+                    try await Drill(context, tree: tree, observer: shown.observer).run(snapshot, files: files)
+                }
             }
         }
         let failed = try await result.failed.count + failedFiles(besides: snapshot)

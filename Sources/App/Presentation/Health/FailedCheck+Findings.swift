@@ -1,0 +1,42 @@
+import QuloudCore
+import QuloudServices
+
+extension FailedCheck {
+    func finding(_ time: TimeText) -> Finding {
+        let of = set.isEmpty ? "" : " of \(SafeText.line(set))"
+        let command = "quloud \(check.rawValue)" + (set.isEmpty ? "" : " \(Wording.argument(set))")
+        return Finding(
+            .attention, check == .audit ? .auditFailed : .drillUnfinished, of: set,
+            "the \(check.rawValue)\(of) failed \(time.words(at)): \(SafeText.line(problem))",
+            hint: "remove the cause, then run `\(command)`")
+    }
+}
+
+extension StoreStatus {
+    /// A repair hides the damage, but not its cause.
+    func damageFinding(_ time: TimeText) -> Finding? {
+        guard let failures = record?.failures, failures > 0 else { return nil }
+        let text =
+            "store \(SafeText.line(name)) has lost or damaged \(HumanText.count(failures, "replica")) in the last 30 days"
+        let cause =
+            bucket == nil
+            ? "check the disk and its cable, for example with smartctl"
+            : "check the bucket's lifecycle rules, and who else has its key"
+        guard let lostAt else {
+            return Finding(
+                .note, .ownStoreDamaged, of: name, "\(text); a full audit has passed since",
+                hint: "replace the store if it happens again")
+        }
+        return Finding(
+            .attention, .ownStoreDamaged, of: name, "\(text), last found \(time.words(lostAt))",
+            hint: "\(cause); then run `quloud repair` and `quloud audit --node \(Wording.argument(name))`, "
+                + "which ends this alarm if it finds no more damage")
+    }
+
+    /// For the table of stores; nil until a replica has been audited or lost.
+    var recordText: String? {
+        guard let record, record.proofs + record.failures > 0 else { return nil }
+        return "\(HumanText.count(record.proofs, "replica")) verified and \(HumanText.number(record.failures)) "
+            + "lost or damaged in the last 30 days"
+    }
+}
