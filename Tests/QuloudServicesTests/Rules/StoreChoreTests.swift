@@ -243,5 +243,6 @@ import Testing
         var reader = WireReader(Array(writer.bytes.prefix(118)))
         let old = try StoreRecord(from: &reader)
         #expect(old.lockedAt == record.lockedAt && old.lockedUntil == nil && old.traits.unknown == [.lifecycle])
+        #expect(old.fileSystem == nil && old.emptiedAt == nil)
     }
 }

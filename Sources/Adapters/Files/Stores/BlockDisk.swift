@@ -70,7 +70,7 @@ package enum BlockDisk {
         return lines.joined(separator: [UInt8(ascii: "\n")]).map { $0 == UInt8(ascii: "\t") ? UInt8(ascii: " ") : $0 }
     }
 
-    private static func resolved(_ path: String) -> String? {
+    static func resolved(_ path: String) -> String? {
         guard let real = realpath(path, nil) else { return nil }
         defer { free(real) }
         return String(cString: real)

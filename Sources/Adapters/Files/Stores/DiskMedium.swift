@@ -24,6 +24,7 @@ package final class DiskMedium: StoreMedium {
         let watchdog: DiskWatchdog
         /// One at a time, so that a call also waits for the directories that were closed before it.
         let threads: DiskThreads
+        let realFolder = Latest<String?>(nil)
     }
 
     private let place: String
@@ -53,6 +54,16 @@ package final class DiskMedium: StoreMedium {
     package var blobs: any BlobStore { packs }
     package var folder: String { layout.withLock { $0?.folder } ?? "\(place)/\(Self.folderName)" }
 
+    /// The store's folder without links, as of the last time that any medium found it. Does not touch the disk.
+    package var lastRealFolder: String? { access.realFolder.value }
+
+    /// The store's folder without links, if the disk tells within a few seconds.
+    package func realFolder() async -> String {
+        let real = try? await glance { [place] in BlockDisk.resolved(place) }
+        return real.map { "\($0 == "/" ? "" : $0)/\(Self.folderName)" } ?? lastRealFolder
+            ?? "\(place)/\(Self.folderName)"
+    }
+
     package func identity() async throws(BlobStoreError) -> NodeID? {
         // An earlier medium may have left a call behind.
         if layout.withLock({ $0 == nil }) { try? await delay.wait { $0?.cause != .busy } }
@@ -64,6 +75,7 @@ package final class DiskMedium: StoreMedium {
             }
             guard first == found else { return nil }
             packs.use(found)
+            access.realFolder.set(BlockDisk.resolved("\(place)/\(Self.folderName)"))
             access.watchdog.use(device: found.device)
             return found.node
         }
@@ -76,6 +88,12 @@ package final class DiskMedium: StoreMedium {
     /// Runs other blocking work on the disk under its deadline.
     package func inspect<Value: Sendable>(_ body: @escaping @Sendable () throws -> Value) async throws -> Value {
         try await access.threads.run { Result(catching: body) }.get()
+    }
+
+    /// The same for work that is not worth waiting for a busy disk; nil then.
+    package func glance<Value: Sendable>(_ body: @escaping @Sendable () -> Value?) async throws -> Value? {
+        guard delay.value == nil else { return nil }
+        return try await SystemTime().limit(MediumDeadline.busy) { try await self.inspect(body) } ?? nil
     }
 
     package func writeObstacle() async -> String? {

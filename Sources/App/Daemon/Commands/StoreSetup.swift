@@ -155,7 +155,7 @@ package struct StoreSetup: Sendable {
         prepared.store.id = key.id
         do {
             try await check.explained { try await medium.create(id, keyFile: key.keyFile) }
-            if let disk { try requireOwnAccess(to: disk.folder) }
+            if let disk { try await StoreCheck.onDisk(store.place) { try requireOwnAccess(to: disk.folder) } }
         } catch {
             await prepared.undo()
             throw error

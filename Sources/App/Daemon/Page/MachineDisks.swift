@@ -16,39 +16,42 @@ enum MachineDisks {
         "boot", "dev", "efi", "etc", "proc", "root", "run", "snap", "sys", "tmp", "usr", "var",
     ]
 
-    /// The emptiest first, and the system's last.
+    /// The emptiest first, and the system's last. A disk that does not respond is left out.
     static func all() async -> [DiskReport] {
-        await pool.run {
-            let points = MountTable.read().filter { types.contains($0.type) }.sorted {
-                $0.folder.count < $1.folder.count
-            }
-            var seen: Set<UInt64> = []
-            var system = report("/srv", type: points.first { $0.folder.count <= 1 }?.type ?? "", seen: &seen)
-            system?.isSystem = BlockDisk.isSame("/srv", "/")
-            let others = points.compactMap { point -> DiskReport? in
-                guard let path = String(validating: point.folder, as: UTF8.self),
-                    let top = path.split(separator: "/").first, !systemFolders.contains(top),
-                    device(of: path) != device(of: "/")
-                else { return nil }
-                return report(path, type: point.type, seen: &seen)
-            }
-            return (others + [system].compactMap(\.self)).sorted {
-                ($0.isSystem ? 1 : 0, -$0.freeBytes) < ($1.isSystem ? 1 : 0, -$1.freeBytes)
-            }
+        let (points, systemDevice) = await pool.run {
+            (
+                MountTable.read().filter { types.contains($0.type) }.sorted { $0.folder.count < $1.folder.count },
+                device(of: "/")
+            )
         }
+        var system = await examine("/srv", type: points.first { $0.folder.count <= 1 }?.type ?? "")
+        system?.report.isSystem = (try? await DiskMedium("/srv").glance { BlockDisk.isSame("/srv", "/") }) == true
+        var seen = Set([systemDevice, system?.device].compactMap(\.self))
+        var reports = system.map { [$0.report] } ?? []
+        for point in points {
+            guard let path = String(validating: point.folder, as: UTF8.self),
+                let top = path.split(separator: "/").first, !systemFolders.contains(top),
+                let disk = await examine(path, type: point.type), seen.insert(disk.device).inserted
+            else { continue }
+            reports.append(disk.report)
+        }
+        return reports.sorted { ($0.isSystem ? 1 : 0, -$0.freeBytes) < ($1.isSystem ? 1 : 0, -$1.freeBytes) }
     }
 
     private static func device(of path: String) -> UInt64? {
         try? FileDescriptor.open(Array(path.utf8), O_RDONLY | O_DIRECTORY).status().device
     }
 
-    private static func report(_ path: String, type: String, seen: inout Set<UInt64>) -> DiskReport? {
-        guard let folder = try? FileDescriptor.open(Array(path.utf8), O_RDONLY | O_DIRECTORY),
-            let device = try? folder.status().device, seen.insert(device).inserted, let room = try? folder.room()
-        else { return nil }
-        var report = DiskReport(path: path, fileSystem: type, freeBytes: room.free, totalBytes: room.total)
-        report.suitsFriends = (try? FileSystemKind.detect(at: Array(path.utf8)))?.unsafeForIndex == nil
-        return report
+    /// On the disk's own thread, because a local disk can hang too.
+    private static func examine(_ path: String, type: String) async -> (report: DiskReport, device: UInt64)? {
+        try? await DiskMedium(path).glance {
+            guard let folder = try? FileDescriptor.open(Array(path.utf8), O_RDONLY | O_DIRECTORY),
+                let device = try? folder.status().device, let room = try? folder.room()
+            else { return nil }
+            var report = DiskReport(path: path, fileSystem: type, freeBytes: room.free, totalBytes: room.total)
+            report.suitsFriends = (try? FileSystemKind.detect(at: Array(path.utf8)))?.unsafeForIndex == nil
+            return (report, device)
+        }
     }
 
     /// Of the disk on which the folder is, or would be. It blocks.

@@ -146,19 +146,22 @@ struct OwnerComponent: Component {
 
     private func folders(_ configuration: Configuration, in tree: FileSourceTree) async -> OwnerService.OwnFolders {
         var folders = OwnerService.OwnFolders()
-        let stores = configuration.stores.filter { !$0.site.isBucket }.map { "\($0.place)/\(DiskMedium.folderName)" }
+        let stores = configuration.stores.filter { !$0.site.isBucket }.map { DiskMedium($0.place) }
         for path in [
             environment.directory.path, environment.directory.blobs(configuration.holder),
             StrangerStore(configuration).blobs,
-        ] + stores {
+        ] {
             folders.own.append(await tree.resolvePresent(Array(path.utf8)))
         }
+        for store in stores { folders.own.append(SystemPath.normalised(Array(await store.realFolder().utf8))) }
         folders.excludes = configuration.owner.excludes
         folders.home = HomeFolder(ConfigurationPaths.current(environment: Environment.all()).home)
         folders.host = configuration.node.shownName
         folders.mounts = { [own = folders.own] in
             let snapshots = MountTable.read().filter { $0.type == "fuse.quloud" }.map(\.folder)
-            return snapshots + own.flatMap(MountViews().otherNames)
+            // A store that was away or busy above may have turned out to lie behind a link.
+            let late = stores.compactMap(\.lastRealFolder).map { SystemPath($0.utf8) }.filter { !own.contains($0) }
+            return snapshots + late + (own + late).flatMap(MountViews().otherNames)
         }
         return folders
     }

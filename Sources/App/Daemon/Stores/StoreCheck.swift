@@ -6,6 +6,7 @@ import QuloudCrypto
 import QuloudFiles
 import QuloudPresentation
 import QuloudRuntime
+import QuloudS3
 import QuloudServices
 import QuloudSystem
 
@@ -24,8 +25,17 @@ package struct StoreCheck: Sendable {
         _ = try await requireSpace(in: content.medium)
     }
 
+    /// Runs blocking calls on the disk's own thread, and under its deadline.
+    static func onDisk<Value: Sendable>(_ place: String, _ body: @escaping @Sendable () throws -> Value) async throws
+        -> Value
+    {
+        do { return try await DiskMedium(place).inspect(body) } catch let error as BlobStoreError {
+            throw Failure(ofStore: error)
+        }
+    }
+
     package static func requireMounted(_ folder: String) async throws {
-        guard let point = await DataDirectory.files.run({ BlockDisk.unmountedPoint(above: folder) }) else { return }
+        guard let point = try await onDisk(folder, { BlockDisk.unmountedPoint(above: folder) }) else { return }
         throw Failure(
             .notFound, "no disk is mounted on \(point)",
             hint: "mount it first; to use the system's disk on purpose, name another folder")
@@ -34,15 +44,7 @@ package struct StoreCheck: Sendable {
     func requireSpace(in medium: any StoreMedium) async throws -> (free: Int64?, warnings: [String]) {
         if !store.site.isBucket {
             try await Self.requireMounted(store.place)
-            guard
-                ["\(store.place)/\(DiskMedium.folderName)", store.place].contains(where: {
-                    FileAccess.permits(W_OK | X_OK, $0)
-                })
-            else {
-                throw Failure(
-                    .failed, "cannot write to \(store.place): \(Errno(errno, "access").message)",
-                    hint: "mount the disk read-write, and run `sudo quloud stores add`")
-            }
+            try await Self.onDisk(store.place) { try requireWritable() }
         }
         let free = try await explained {
             try await medium.requireEmpty()
@@ -54,6 +56,14 @@ package struct StoreCheck: Sendable {
                 hint: "a store needs at least \(Wording.bytes(Self.leastRoom)); free some space, or use a larger disk")
         }
         return (free, try await examine(medium))
+    }
+
+    private func requireWritable() throws(Failure) {
+        let folders = ["\(store.place)/\(DiskMedium.folderName)", store.place]
+        guard !folders.contains(where: { FileAccess.permits(W_OK | X_OK, $0) }) else { return }
+        throw Failure(
+            .failed, "cannot write to \(store.place): \(Errno(errno, "access").message)",
+            hint: "mount the disk read-write, and run `sudo quloud stores add`")
     }
 
     /// Tries what a bucket does, and refuses what would lose data or promise too much.
@@ -68,6 +78,7 @@ package struct StoreCheck: Sendable {
         guard !traits.expiresObjects else {
             throw Failure(.failed, "\(store.place): \(BucketTraits.expiring)", hint: BucketTraits.expiringHint)
         }
+        try await explained { try await (bucket as? S3Medium)?.tryRecovery() }
         return traits.warnings.map { "\(store.place): \($0)" }
     }
 

@@ -30,7 +30,7 @@ package struct StoreChoice: Sendable, Equatable {
     /// Writes nothing.
     func look() async throws -> Content {
         if let complaint = store.complaints.first { throw Failure(.usage, complaint, hint: "see `quloud help stores`") }
-        if !store.site.isBucket { try await DataDirectory.files.run { try requireFolder() } }
+        if !store.site.isBucket { try await StoreCheck.onDisk(store.place) { try requireFolder() } }
         let medium = try store.site.medium(credentials: credentials)
         do throws(BlobStoreError) {
             guard let id = try await medium.identity() else {

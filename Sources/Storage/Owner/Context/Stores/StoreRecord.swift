@@ -27,6 +27,10 @@ package struct StoreRecord: Observation, Equatable {
     /// When the traits were found out.
     package var triedAt: Timestamp?
     package var failures: [ChoreFailure] = []
+    /// The file system that it was last opened on; see `StoreMedium.fileSystemID`.
+    package var fileSystem: String?
+    /// When its place was first found without it. Only finding the store again ends that.
+    package var emptiedAt: Timestamp?
     /// What checks have downloaded from a bucket since the current period began.
     package var sample: Sample
 
@@ -77,6 +81,10 @@ package struct StoreRecord: Observation, Equatable {
         let unknown = try reader.all { (reader) throws(WireError) in try reader.longText() }
         traits.unknown = unknown.compactMap(BucketTraits.Unknown.init)
         failures = try reader.all(Self.failure).compactMap(\.self)
+        guard reader.remaining > 0 else { return }
+        let fileSystemID = try reader.longText()
+        fileSystem = fileSystemID.isEmpty ? nil : fileSystemID
+        emptiedAt = try moment()
     }
 
     private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
@@ -109,5 +117,7 @@ package struct StoreRecord: Observation, Equatable {
             writer.put(failure.since)
             writer.put(failure.count, as: UInt32.self)
         }
+        writer.put(long: (fileSystem ?? "").utf8)
+        writer.put(emptiedAt ?? Timestamp(milliseconds: 0))
     }
 }

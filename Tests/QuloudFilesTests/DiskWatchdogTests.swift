@@ -1,0 +1,66 @@
+import QuloudCore
+import QuloudFiles
+import QuloudTestKit
+import Testing
+
+@Suite struct DiskWatchdogTests {
+    private let time = ManualTime()
+
+    /// Starts a call that blocks until it is ended.
+    private func block(_ watchdog: DiskWatchdog) async throws -> (DiskWatchdog.Call<Int>, Task<Int, any Error>) {
+        let started = Promise<DiskWatchdog.Call<Int>>()
+        let caller = Task<Int, any Error> { try await watchdog.run { started.fulfil(.success($0)) } }
+        return (try await started.value(), caller)
+    }
+
+    private func tick() async {
+        await time.waitForSleepers(1)
+        time.advance(by: .seconds(1))
+    }
+
+    /// Returns once the watchdog has seen the time pass.
+    private func pass(seconds: Int) async {
+        for _ in 0..<seconds { await tick() }
+        await time.waitForSleepers(1)
+    }
+
+    @Test func aDiskThatSpinsUpIsBusyAndOneThatAdvancesHasNoDeadline() async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        let (call, caller) = try await block(watchdog)
+        for _ in 0..<3 {
+            await pass(seconds: 59)
+            #expect(watchdog.delay.value?.cause == .busy)
+            watchdog.noteProgress()
+            #expect(watchdog.delay.value == nil)
+        }
+        call.end(.success(7))
+        #expect(try await caller.value == 7)
+    }
+
+    @Test func aHungDiskGetsNoCallUntilTheBlockedOneHasReturned() async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        let (call, caller) = try await block(watchdog)
+        await pass(seconds: 59)
+        // As a poll that the kernel answers from its cache.
+        #expect(try await watchdog.run { $0.end(.success(1)) } == 1)
+        await tick()
+        let error = await #expect(throws: BlobStoreError.self) { try await caller.value }
+        #expect(error?.cause == .unresponsive && !call.isAwaited)
+        await #expect(throws: BlobStoreError.self) { try await watchdog.run { $0.end(.success(2)) } }
+
+        call.end(.success(7))
+        #expect(watchdog.delay.value == nil)
+        #expect(try await watchdog.run { $0.end(.success(3)) } == 3)
+    }
+
+    @Test func aCancelledCallerLeavesOnceTheDiskIsBusy() async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        let (call, caller) = try await block(watchdog)
+        caller.cancel()
+        await pass(seconds: 2)
+        #expect(call.isAwaited)
+        await pass(seconds: 1)
+        await #expect(throws: BlobStoreError.self) { try await caller.value }
+        call.end(.success(7))
+    }
+}
