@@ -78,7 +78,7 @@ extension SystemTests {
                 holders[0].cheat.withLock {
                     $0 = { question, honest in time.uptime < back ? nil : await honest(question) }
                 }
-                owner.context.attendance.expectReconnects(until: back + .seconds(3600))
+                owner.context.destinations.update { $0.reconnectsUntil = back + .seconds(3600) }
                 #expect(try await owner.backup().isProtected)
             }
         }
@@ -157,7 +157,7 @@ extension SystemTests {
                     holder.cheat.withLock {
                         $0 = { question, honest in question.kind == .locate ? nil : await honest(question) }
                     }
-                    owner.context.silence.note(silent: holder.id, after: NodeSilence.patience)
+                    owner.context.destinations.apply(.download(.timedOut(after: DownloadWait.budget)), to: holder.id)
                 }
                 #expect(try await owner.restore(snapshot) == owner.original)
             }

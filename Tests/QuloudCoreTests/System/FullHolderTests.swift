@@ -19,7 +19,7 @@ extension SystemTests {
                 owner.tree.write("/home/large", SeededEntropy(seed: 1).bytes(7 << 20))
                 let full = await #expect(throws: HoldersFull.self) { try await owner.backup() }
                 #expect(full?.holders == [holder.id: "holder 1"])
-                #expect(owner.context.attendance.space.holders[holder.id]?.isFull == true)
+                #expect(owner.context.destinations[holder.id].state == .full)
 
                 #expect(try await owner.prune().chunks == 0)
                 #expect(try await Prune(owner.context).run(dropsUnfinished: true).chunks > 0)

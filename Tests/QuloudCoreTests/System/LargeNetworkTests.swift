@@ -25,7 +25,7 @@ extension SystemTests {
             let usual = owner.context
             let context = OwnerContext(
                 keys: usual.keys, catalog: usual.catalog, fabric: owner.connection, time: usual.time,
-                entropy: HighDraws(), settings: usual.settings, ownNode: nil, attendance: usual.attendance)
+                entropy: HighDraws(), settings: usual.settings, ownNode: nil, destinations: usual.destinations)
             return try await RollCall(context).run()
         }
 
@@ -75,7 +75,7 @@ extension SystemTests {
                 let group = Set(await search.found.map(\.node))
                 #expect(group.count == 12)
                 for node in group where trouble == "full" {
-                    owner.context.attendance.space.noteRefusal(by: node, at: owner.context.time.uptime)
+                    owner.context.destinations.apply(.full(nil), to: node)
                 }
                 for _ in 0..<2 where trouble == "idle" {
                     try await world.time.sleep(for: .seconds(11))

@@ -82,8 +82,8 @@ extension SystemTests {
                 owner.tree.write("/home/one", [1])
                 let chunk = try await owner.backup().snapshot.manifest.id
                 let all = Set(holders.map(\.id))
-                let attendance = owner.context.attendance
-                while !attendance.hasOwnHolder || attendance.answering != 2 {
+                let destinations = owner.context.destinations
+                while !destinations.table.hasOwnHolder || destinations.table.expectedAnswers != 2 {
                     _ = try await Discovery(owner.context).holders(expecting: all)
                 }
                 let time = world.time

@@ -11,8 +11,6 @@ package final class OwnerContext: Sendable {
     /// The way to every destination.
     package let client: DestinationClient
     package let stores: OwnStores
-    /// What is known of the links of nodes.
-    package let paces: Paces
     /// For `AuditSchedule.draw`.
     let auditSecret: Bytes32
     package let time: any TimeSource
@@ -21,12 +19,9 @@ package final class OwnerContext: Sendable {
     /// This daemon's own holder role, which never counts as a place for the owner's chunks.
     package let ownNode: NodeID?
     package let limits: LinkLimits
-    /// Shared by all who fetch for one piece of work.
-    package let silence: NodeSilence
     let told: ToldPieces
     package let seenLeases: SeenLeases
-    /// Shared by all services of this process.
-    package let attendance: Attendance
+    package let faults: RetrievalFaults
     /// What this process knows about each destination.
     package let destinations: SharedDestinationTable
     /// What requests are stamped with, and what is known of the clocks of others.
@@ -43,7 +38,7 @@ package final class OwnerContext: Sendable {
 
     package init(
         keys: OwnerKeys, catalog: any OwnerCatalog, broker: BrokerChannel, time: any TimeSource,
-        entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, attendance: Attendance = Attendance(),
+        entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, destinations: SharedDestinationTable? = nil,
         limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil, links: (any DirectLinks)? = nil,
         accounts: (any Accounts)? = nil
     ) {
@@ -60,16 +55,14 @@ package final class OwnerContext: Sendable {
         self.entropy = entropy
         self.settings = settings
         self.ownNode = ownNode
-        silence = NodeSilence(time)
         told = ToldPieces()
         seenLeases = SeenLeases()
         self.limits = limits ?? .none(time)
         clock = FabricClock(time)
-        paces = Paces()
         auditSecret = entropy.bytes32()
-        self.attendance = attendance
-        destinations = SharedDestinationTable(time)
-        stores = OwnStores()
+        faults = RetrievalFaults()
+        self.destinations = destinations ?? SharedDestinationTable(time)
+        stores = OwnStores(self.destinations)
         client = DestinationClient(
             .init(broker: broker, links: links), settings, policy: RequestPolicy(), stores: stores, time: time)
     }
@@ -77,20 +70,20 @@ package final class OwnerContext: Sendable {
     /// Over a connection to the broker that is never replaced.
     package convenience init(
         keys: OwnerKeys, catalog: any OwnerCatalog, fabric: any Relay, time: any TimeSource,
-        entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, attendance: Attendance = Attendance(),
+        entropy: any Entropy, settings: OwnerSettings, ownNode: NodeID?, destinations: SharedDestinationTable? = nil,
         limits: LinkLimits? = nil, databases: (any DatabaseCopier)? = nil, links: (any DirectLinks)? = nil,
         accounts: (any Accounts)? = nil
     ) {
         self.init(
             keys: keys, catalog: catalog, broker: BrokerChannel(fabric), time: time, entropy: entropy,
             settings: settings,
-            ownNode: ownNode, attendance: attendance, limits: limits, databases: databases, links: links,
+            ownNode: ownNode, destinations: destinations, limits: limits, databases: databases, links: links,
             accounts: accounts)
     }
 
     /// - Parameter scratch: of one that reads what somebody else shares.
     private init(
-        _ other: OwnerContext, _ settings: OwnerSettings, silence: NodeSilence, keys: OwnerKeys? = nil,
+        _ other: OwnerContext, _ settings: OwnerSettings, keys: OwnerKeys? = nil,
         over scratch: (any OwnerCatalog)? = nil, policy: RequestPolicy? = nil
     ) {
         self.keys = keys ?? other.keys
@@ -101,18 +94,16 @@ package final class OwnerContext: Sendable {
         releaseLock = other.releaseLock
         listEncoder = other.listEncoder
         recentHeads = keys == nil ? other.recentHeads : RecentHeads()
-        stores = scratch == nil ? other.stores : OwnStores()
+        stores = scratch == nil ? other.stores : OwnStores(other.destinations)
         client = DestinationClient(
             other.client.network, settings, policy: policy ?? other.policy, stores: stores, time: other.time)
         limits =
             client.policy.exportDisk == nil
             ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
-        paces = other.paces
         auditSecret = other.auditSecret
-        self.silence = silence
         told = scratch == nil ? other.told : ToldPieces()
         seenLeases = scratch == nil ? other.seenLeases : SeenLeases()
-        attendance = other.attendance
+        faults = other.faults
         destinations = other.destinations
         databases = other.databases
         accounts = other.accounts
@@ -154,19 +145,19 @@ package final class OwnerContext: Sendable {
 
     /// The same with other settings.
     package func with(_ settings: OwnerSettings) -> OwnerContext {
-        OwnerContext(self, isExporting ? settings.forExport : settings, silence: silence)
+        OwnerContext(self, isExporting ? settings.forExport : settings)
     }
 
     /// The same, asking by another policy.
     package func with(_ policy: RequestPolicy) -> OwnerContext {
-        OwnerContext(self, settings, silence: silence, policy: policy)
+        OwnerContext(self, settings, policy: policy)
     }
 
     /// For an export: the limit on uploads is meant for the line, which `channel` does not use for them.
     package func uploading(onlyTo node: NodeID, over channel: any HolderChannel) -> OwnerContext {
         var policy = policy
         policy.exportDisk = (node, channel)
-        return OwnerContext(self, settings, silence: NodeSilence(time), policy: policy)
+        return OwnerContext(self, settings, policy: policy)
     }
 
     package var isExporting: Bool { policy.exportDisk != nil }
@@ -174,14 +165,14 @@ package final class OwnerContext: Sendable {
     func mayUpload(to node: NodeID) -> Bool { policy.exportDisk.map { $0.node == node } ?? true }
 
     /// The same with other keys.
-    func under(_ keys: OwnerKeys) -> OwnerContext { OwnerContext(self, settings, silence: silence, keys: keys) }
+    func under(_ keys: OwnerKeys) -> OwnerContext { OwnerContext(self, settings, keys: keys) }
 
     /// For what somebody else shares.
     /// - Parameters:
     ///   - keys: of the share.
     ///   - scratch: a new catalog.
     package func reading(with keys: OwnerKeys, over scratch: any OwnerCatalog) -> OwnerContext {
-        OwnerContext(self, settings, silence: NodeSilence(time), keys: keys, over: scratch)
+        OwnerContext(self, settings, keys: keys, over: scratch)
     }
 
     package var peers: PeerClient { PeerClient(client, clock: clock, entropy: entropy) }
@@ -191,17 +182,6 @@ package final class OwnerContext: Sendable {
         let isPeer = node.map(stores.isPeer) ?? true
         return PeerClient(client, clock: isPeer ? clock.reading(from: node) : clock, entropy: entropy)
     }
-
-    /// For a new piece of work, which asks everybody again: the line may have been bad for a minute.
-    package func forNewWork() -> OwnerContext { OwnerContext(self, settings, silence: NodeSilence(time)) }
-}
-
-/// One for what nodes take, one for what comes from them.
-package struct Paces: Sendable {
-    package let taking = NodePaces()
-    package let giving = NodePaces()
-    /// How fast nodes read for proofs.
-    let proving = NodePaces()
 }
 
 extension DestinationClient {

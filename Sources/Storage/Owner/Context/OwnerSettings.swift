@@ -54,8 +54,6 @@ package struct OwnerSettings: Sendable {
     package var readsOnly = false
     /// Manifests are taken from the catalog where it has them, and not from holders.
     package var usesKeptChunks = true
-    /// Set during a recovery.
-    var awaited: AwaitedHolders?
     /// Identifies this machine, as in `StoreState.bucketMachine`.
     package var machine: Bytes32?
     /// This machine's failure-domain label; empty for none. Holders with the same label are at this site.

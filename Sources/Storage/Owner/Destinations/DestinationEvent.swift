@@ -18,10 +18,7 @@ package enum DestinationEvent: Sendable {
 
     /// It returned a chunk.
     case delivered
-    /// It did not return a chunk within this time.
-    case downloadTimedOut(after: Duration)
-    /// It is asked for a chunk although it has been silent.
-    case downloadRetried
+    case download(DownloadWait.Event)
 
     // MARK: Writes
 
@@ -52,13 +49,13 @@ package enum DestinationEvent: Sendable {
 
     /// It described itself, in answer to a request that was sent at `askedAt`.
     case announced(Announcement, as: DestinationKind, askedAt: Duration)
-    case greeted(version: String, isAnswered: Bool)
+    case greeted(version: String, isAnswered: Bool, askedAt: Duration)
     /// It may have been replaced by another version, so the next announcement calls for a greeting.
     case greetingOutdated
     /// It said whether its store works.
     case reportedStore(isUsable: Bool)
-    /// It answered a liveness check or a challenge. Only `RollCall` applies this and `missedCheck`, and it tells the
-    /// catalog too.
+    /// It answered a liveness check or a challenge, or a look at an own store found it working. For peers, only
+    /// `RollCall` applies this and `missedCheck`, and it tells the catalog too.
     case passedCheck(isChallenge: Bool)
     /// It let a liveness check or a challenge go by while the broker worked. No other silence counts towards a loss.
     case missedCheck
@@ -80,4 +77,8 @@ package enum RecoveryWait: Sendable {
     /// It was connected when the recovery began, and is asked again for as long as it stays connected.
     case awaited
     case givenUp
+
+    /// For one request. A node that answers nothing but greetings must not stop a recovery for ever.
+    static let timeout: Duration = .seconds(120)
+    static let reconnectTime: Duration = .seconds(15)
 }

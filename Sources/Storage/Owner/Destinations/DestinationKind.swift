@@ -1,3 +1,5 @@
+import QuloudCore
+
 /// The kinds of places that store an owner's chunks.
 package enum DestinationKind: String, CaseIterable, Sendable {
     case member, stranger, disk, bucket
@@ -13,8 +15,8 @@ package enum DestinationKind: String, CaseIterable, Sendable {
     /// How long a destination may be busy before it is unresponsive.
     package var busyDeadline: Duration {
         switch self {
-        case .member, .stranger, .disk: .seconds(30)
-        case .bucket: .seconds(60)
+        case .member, .stranger: .seconds(30)
+        case .disk, .bucket: MediumDeadline.unresponsive
         }
     }
 }

@@ -8,18 +8,17 @@ extension DestinationRecord {
     mutating func apply(_ event: DestinationEvent, at time: DestinationTime) {
         let now = time.uptime
         switch event {
-        case .answered: noteAnswer(at: time)
+        // An own store answers from its index even while its medium hangs.
+        case .answered: if kind.isPeer || reachability.value != .unresponsive { noteAnswer(at: time) }
         case .unanswered(let error, let counts): noteSilence(error, counts: counts, at: time)
         case .busy(let cause): noteBusy(cause, at: time)
         case .recovered:
             busySpell = nil
             noteAnswer(at: time)
         case .delivered:
-            downloadSilence = nil
+            downloadWait = DownloadWait()
             if isInUse { reachability.set(.reachable, at: time) }
-        case .downloadTimedOut(let waited):
-            downloadSilence = Spell(since: downloadSilence?.since ?? now - waited, latest: now)
-        case .downloadRetried: downloadSilence?.latest = now
+        case .download(let event): downloadWait.apply(event, at: now)
         case .writeSucceeded: writability.set(.writable, at: time)
         case .full(let cause):
             writability.set(.full, because: cause, at: time)
@@ -30,7 +29,7 @@ extension DestinationRecord {
         case .configured(let kind, let role): (self.kind, self.role) = (kind, role)
         case .opening:
             // A store that keeps failing stays so in status while it is tried again.
-            if ![.busy, .unresponsive, .refused].contains(reachability.value) { reachability.set(.opening, at: time) }
+            if state == .away || mayRead && busySpell == nil { reachability.set(.opening, at: time) }
         case .attached: reset(to: .reachable, at: time)
         case .unplugged: reset(to: .absent, at: time)
         case .ejected: reset(to: .ejected, at: time)
@@ -43,8 +42,9 @@ extension DestinationRecord {
         case .announced(let announcement, let kind, let askedAt):
             if self.kind.isPeer { self.kind = kind }
             note(announcement, askedAt: askedAt, at: time)
-        case .greeted(let version, let isAnswered):
-            greeting = GreetingRecord(version: version, at: now, misses: isAnswered ? 0 : (greeting?.misses ?? 0) + 1)
+        case .greeted(let version, let isAnswered, let askedAt):
+            greeting = GreetingRecord(
+                version: version, at: askedAt, misses: isAnswered ? 0 : (greeting?.misses ?? 0) + 1)
             mayHaveRestarted = true
         case .greetingOutdated: greeting = nil
         case .reportedStore(let isUsable): isStoreUnusable = !isUsable
@@ -77,6 +77,10 @@ extension DestinationRecord {
 
     private mutating func noteAnswer(at time: DestinationTime) {
         guard isInUse else { return }
+        // A peer may answer everything but downloads, so an answer says nothing of those unless it was offline.
+        if kind.isPeer ? reachability.value == .absent : downloadWait.isStale(at: time.uptime) {
+            downloadWait = DownloadWait()
+        }
         // "Busy" is an answer too, so an answer alone does not end a spell that is still going on.
         if let spell = busySpell, time.uptime - spell.latest < Self.spellGap { return }
         busySpell = nil
@@ -108,7 +112,7 @@ extension DestinationRecord {
         writability.set(.writable, at: time)
         // Unplugging does not bring an emptied store back.
         if new != .absent { content.set(.intact, at: time) }
-        (busySpell, downloadSilence) = (nil, nil)
+        (busySpell, downloadWait) = (nil, DownloadWait())
     }
 
     private mutating func note(_ announcement: Announcement, askedAt: Duration, at time: DestinationTime) {

@@ -36,6 +36,8 @@ extension DestinationRecord {
         }
     }
 
+    package var answersPromptly: Bool { mayRead && state != .busy }
+
     /// Whether a write is worth trying. It is for a full or failing destination, which may have recovered.
     package var mayWrite: Bool { mayRead && role != nil && writability.value != .readOnly }
 

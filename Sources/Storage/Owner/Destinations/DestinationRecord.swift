@@ -40,8 +40,7 @@ package struct DestinationRecord: Sendable, Equatable {
     package internal(set) var lastCheck = CheckResult()
 
     var busySpell: Spell?
-    /// It has returned no chunk since it first let a download time out.
-    var downloadSilence: Spell?
+    package internal(set) var downloadWait = DownloadWait()
     var greeting: GreetingRecord?
     /// It was greeted since the history was last compared with it, so it may have started with older data.
     var mayHaveRestarted = false
@@ -63,7 +62,10 @@ package struct DestinationRecord: Sendable, Equatable {
     }
 
     package struct CheckResult: Sendable, Equatable {
+        /// It had replicas that count.
+        var isHolding = false
         package var isPresent = false
+        var isSilent = false
         /// It has something of this owner's, and wants it moved away.
         package var leaving: LeaveNotice?
         /// In a large network: it was asked to miss this owner.
@@ -112,4 +114,7 @@ package struct DestinationPaces: Sendable, Equatable {
     package var download = LinkPace()
     /// How fast it reads for proofs.
     package var proof = LinkPace()
+
+    /// Lower for a destination that would return one more chunk sooner, and equal for those that are about as fast.
+    var downloadRank: Int { Int(download.wait(for: Limits.sealedChunkSizeMax) / .milliseconds(500)) }
 }

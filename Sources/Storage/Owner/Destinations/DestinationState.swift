@@ -4,7 +4,7 @@ import QuloudCore
 ///
 /// Each state ends by itself once its cause is gone, and none loses a replica: only `LossRule` and a comparison with the
 /// store do that.
-package enum DestinationState: String, CaseIterable, Sendable {
+package enum DestinationState: String, Codable, CaseIterable, Sendable {
     /// Nothing is known against it, so work goes there.
     case ready
     /// It is starting, or has asked for time. Work waits with a growing pause, until the deadline makes it unresponsive.
@@ -16,7 +16,7 @@ package enum DestinationState: String, CaseIterable, Sendable {
     /// It has no space left, and can still be read.
     case full
     /// It takes no writes, and can still be read.
-    case readOnly
+    case readOnly = "read_only"
     /// Its file system or bucket is there, and the store is not.
     case emptied
     /// It rejects this node's key or protocol, or was removed from the network.

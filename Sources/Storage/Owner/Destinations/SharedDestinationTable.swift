@@ -4,6 +4,7 @@ import Synchronization
 /// The one `DestinationTable` of a process, behind a lock and with a clock.
 package final class SharedDestinationTable: Sendable {
     private let state = Mutex(DestinationTable())
+    private let trials = Mutex<[NodeID: ByteGate]>([:])
     private let time: any TimeSource
     /// Fulfilled once this process has asked its holders whether they are there.
     package let firstCheck = Promise<Void>()
@@ -32,5 +33,25 @@ package final class SharedDestinationTable: Sendable {
 
     package func update<Value: Sendable>(_ body: (inout DestinationTable) -> Value) -> Value {
         state.withLock { body(&$0) }
+    }
+
+    /// Bounds what is requested from a peer of unknown pace, and with it how long a slow line could explain a silence.
+    func trialGate(of node: NodeID) -> ByteGate {
+        trials.withLock { gates in
+            let gate = gates[node] ?? ByteGate(capacity: Limits.sealedChunkSizeMax)
+            gates[node] = gate
+            return gate
+        }
+    }
+
+    /// Runs a step of a recovery, which asks these holders again for as long as they stay connected.
+    /// - Returns: its result, and the holders that it had to give up.
+    func awaiting<Value>(
+        _ holders: Set<NodeID>, _ work: () async throws -> Value
+    ) async rethrows -> (value: Value, givenUp: Set<NodeID>) {
+        apply(.recovery(.awaited), to: holders)
+        defer { apply(.recovery(.notAwaited), to: holders) }
+        let value = try await work()
+        return (value, holders.filter { self[$0].recovery == .givenUp })
     }
 }

@@ -13,9 +13,10 @@ struct LateHolders: Sendable {
         let holding = try await context.holdingNodes().filter(context.stores.isPeer).subtracting(asked)
         let candidates = members.subtracting(asked).union(holding)
         connected = Set(await Greeting(context).ask(candidates.sorted()).keys)
-        let survey = HeadSurvey(context.awaiting(AwaitedHolders(connected)))
+        let survey = HeadSurvey(context)
         // A holder of release 0.2 answers no greeting.
-        try await survey.ask(connected.union(holding))
+        let expected = connected.union(holding)
+        _ = try await context.destinations.awaiting(connected) { try await survey.ask(expected) }
         unanswered = survey.missing(of: connected)
         let history = Set(try await context.catalog.history())
         unknownHead = survey.found.map(\.record.mark).first { !history.contains($0) }

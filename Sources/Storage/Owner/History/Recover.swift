@@ -35,7 +35,7 @@ package enum RecoverError: Error, Sendable, Equatable {
 /// Rebuilds a catalog from nothing but the owner's keys and a fabric: finds the newest valid head, checks its chain, reads
 /// the manifests it leads to, and asks who holds their chunks.
 package struct Recover: Sendable {
-    private var context: OwnerContext
+    private let context: OwnerContext
     private let observer: Observer
     private let withoutList: Bool
     private let withForgotten: Bool
@@ -67,12 +67,10 @@ package struct Recover: Sendable {
         while true {
             attempts += 1
             let here = try await connectedHolders()
-            let awaited = AwaitedHolders(here)
-            var patient = self
-            patient.context = context.awaiting(awaited)
-            var result = try await patient.run(among: here)
+            let (recovered, givenUp) = try await context.destinations.awaiting(here) { try await run(among: here) }
+            var result = recovered
             let late = try await LateHolders(context, members: members, besides: here)
-            result.unanswered = awaited.givenUp.union(late.unanswered)
+            result.unanswered = givenUp.union(late.unanswered)
             result.offline = members.subtracting(here).subtracting(late.connected)
             guard let head = late.unknownHead else { return result }
             guard attempts < Self.attemptsMax else { throw HistoryError(found: head, known: result.headSequence) }
@@ -97,11 +95,11 @@ package struct Recover: Sendable {
             let mended = context.broker.mended
             let announced = Set(try await Discovery(context).holders().map(\.node))
             let here = announced.union(await Greeting(context).ask(members.subtracting(announced).sorted()).keys)
-            guard context.broker.mended != mended, context.time.uptime - start < AwaitedHolders.patience else {
+            guard context.broker.mended != mended, context.time.uptime - start < RecoveryWait.timeout else {
                 return here
             }
             // The broker has just come back, and so will its members.
-            try await context.time.sleep(for: AwaitedHolders.reconnectTime / 2)
+            try await context.time.sleep(for: RecoveryWait.reconnectTime / 2)
         }
     }
 

@@ -15,7 +15,7 @@ package struct Restore: Sendable {
         accounts: AccountMap = AccountMap()
     ) {
         self.accounts = accounts
-        self.context = context.forNewWork()
+        self.context = context
         self.namedMax = namedMax
         self.target = target
         self.observer = observer
@@ -39,7 +39,8 @@ package struct Restore: Sendable {
                 $0.isCounted = true
             }
         }
-        context.paces.giving.forgetIdle()
+        context.destinations.update { $0.forgetIdleDownloadPaces() }
+        let fetcher = ChunkFetcher(context)
         let fetches = WorkQueue<FetchedChunk>()
         let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
         let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
@@ -62,7 +63,7 @@ package struct Restore: Sendable {
             }
             var window = FetchWindow()
             var fetching = window.width
-            for _ in 0..<fetching { group.addTask { try await fetch(from: fetches) } }
+            for _ in 0..<fetching { group.addTask { try await fetch(from: fetches, with: fetcher) } }
             // Not `waitForAll`: that waits for the others, too, when one has failed and nobody stops them.
             for try await took in group {
                 // A stage that ended, or a fetch that found no more chunks, is not followed by another.
@@ -71,7 +72,7 @@ package struct Restore: Sendable {
                 fetching -= 1
                 while fetching < window.width {
                     fetching += 1
-                    group.addTask { try await fetch(from: fetches) }
+                    group.addTask { try await fetch(from: fetches, with: fetcher) }
                 }
             }
         }
@@ -81,10 +82,10 @@ package struct Restore: Sendable {
 
     /// Nothing is risked by reading with the time of others; with a time of its own, nobody answered.
     private func compareClocks() async throws {
-        let discovery = Discovery(context.withoutWaiting)
+        let discovery = Discovery(context.with(context.policy.overLinks))
         do {
             if context.clock.finding == .unknown { _ = try await discovery.holders(expecting: discovery.expected()) }
-        } catch  where context.isOnlyOfNetwork(error) {}
+        } catch  where context.client.goesOnWithStores(after: error) {}
         if let note = context.clock.warning("restoring") { observer(.note(note)) }
     }
 
@@ -103,11 +104,11 @@ package struct Restore: Sendable {
 
     /// Fetches the next chunk. How long that took; nil when there are no more. A chunk that cannot be had concerns its files
     /// alone; a broker that stays away ends the restore, unless some holder is linked.
-    private func fetch(from queue: WorkQueue<FetchedChunk>) async throws -> Duration? {
+    private func fetch(from queue: WorkQueue<FetchedChunk>, with fetcher: ChunkFetcher) async throws -> Duration? {
         guard let chunk = await queue.take().first else { return nil }
         let start = context.time.uptime
         do {
-            chunk.plaintext.fulfil(.success(try await ChunkFetcher(context).open(chunk.ref)))
+            chunk.plaintext.fulfil(.success(try await fetcher.open(chunk.ref)))
         } catch let error as FabricError where error.isOfBroker {
             guard await context.links?.reachesAnyHolder() == true else {
                 chunk.plaintext.fulfil(.failure(error))

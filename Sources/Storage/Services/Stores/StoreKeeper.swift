@@ -28,15 +28,7 @@ package actor StoreKeeper {
         }
         try await forget(besides: stores)
         let records = stores.isEmpty ? [:] : try await context.observed(StoreRecord.self)
-        let now = context.time.now
-        context.stores.known.update { all in
-            all = stores.map { store in
-                let record = records[store.id.description] ?? StoreRecord(addedAt: now)
-                var known = all.first { $0.id == store.id } ?? KnownStore(store, record: record)
-                known.store = store
-                return known
-            }
-        }
+        context.stores.configure(stores, records: records, now: context.time.now)
         for store in stores where sockets[store.id] == nil {
             if records[store.id.description] == nil { try await context.note(about: store.id) }
             let socket = StoreSocket(store, opener)

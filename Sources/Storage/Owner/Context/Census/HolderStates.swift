@@ -1,8 +1,8 @@
 import QuloudCore
 
-/// What the owner last observed of its holders.
+/// What a count of replicas needs to know about their destinations. It is read off the table and the catalog.
 package struct HolderStates: Sendable, Equatable {
-    /// Holders that missed their last request, speak another protocol, or are assumed to be gone. Their copies protect nothing.
+    /// Destinations whose replicas cannot be restored now, or that are assumed to be gone.
     package var offline: Set<NodeID> = []
     /// Holders with this machine's label.
     package var atThisSite: Set<NodeID> = []
@@ -21,12 +21,10 @@ package struct HolderStates: Sendable, Equatable {
     }
 
     package init(_ summary: CatalogSummary, in context: OwnerContext) {
-        let (now, retired) = (context.time.now, context.attendance.retired)
+        let (now, table) = (context.time.now, context.destinations.table.recalling(summary))
         for holder in summary.byNode {
             let id = holder.node.id
-            let isOffline =
-                holder.silence.missedAt != nil || retired.contains(id) || holder.isIncompatible
-                || holder.profile?.store.condition == .unusable
+            let isOffline = !table[id].replicasCount(for: .restore)
             if isOffline { offline.insert(id) }
             let isRecent = !isOffline && now.since(holder.node.lastSeen) < Self.recent
             if let machine = holder.profile?.store.bucketMachine, machine == context.settings.machine {
@@ -39,9 +37,11 @@ package struct HolderStates: Sendable, Equatable {
             }
         }
         for store in context.stores.all {
+            let record = table[store.id]
             stores[store.id] = Store(
-                isCounted: store.store.role == .counted, isAway: store.isAway, sharesDisk: store.record.sharesDisk)
-            if !store.isUsable(at: now) { offline.insert(store.id) }
+                isCounted: record.replicasCount(for: .repair), isAway: record.state == .away,
+                sharesDisk: store.record.sharesDisk)
+            if !record.replicasCount(for: .restore, isOverdue: store.isOverdue(at: now)) { offline.insert(store.id) }
             if !store.isOffSite { atThisSite.insert(store.id) }
         }
     }

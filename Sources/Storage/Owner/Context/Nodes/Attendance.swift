@@ -1,99 +1,137 @@
 import QuloudCore
-import Synchronization
 
-/// When nodes let a question go by last, and who was there at the last look around: what a process remembers of nodes, by the
-/// clock that only goes forward. How long they have been silent in all is in the catalog.
-package final class Attendance: Sendable {
-    private struct State {
-        var missedAt: [NodeID: Duration] = [:]
-        var roll: (roll: Roll, at: Duration)?
-        var excusedUntil: [NodeID: Duration] = [:]
-        var answering: Int?
-        var hasOwnHolder = false
-        var reconnectEnd = Duration.zero
-        var vanished: Set<NodeID> = []
-        var swept: Set<NodeID> = []
-        var retiredAt: [NodeID: Duration] = [:]
-        var unusable: Set<NodeID> = []
-        var restarted: Set<NodeID> = []
-    }
-    private let state = Mutex(State())
+/// Forwards to the table of destinations, for callers that have not moved there yet.
+package struct Attendance: Sendable {
+    let context: OwnerContext
+    private var table: DestinationTable { context.destinations.table }
 
-    package let space = HolderSpace()
-    package let faults = RetrievalFaults()
-    let greetings = GreetingLog()
-    package let sightings = Sightings()
-    /// Fulfilled once this process has asked its holders whether they are there.
-    package let firstCheck = Promise<Void>()
+    package struct Holder: Sendable {
+        package let label: String
+        package let freeBytes: Int64
+        package var isFull: Bool { freeBytes < Announcement.roomMin }
+    }
+    package struct Sightings: Sendable { package let lastSeen: [NodeID: Timestamp] }
 
-    package init() {}
-
-    /// When the node let a question go by before, in this process.
-    func missed(_ node: NodeID, at uptime: Duration) -> Duration? {
-        state.withLock { $0.missedAt.updateValue(uptime, forKey: node) }
+    package var space: Attendance { self }
+    package var holders: [NodeID: Holder] {
+        table.records.compactMapValues { record in record.freeBytes.map { Holder(label: record.label, freeBytes: $0) } }
     }
-    func answered(_ nodes: some Sequence<NodeID>) {
-        state.withLock { state in
-            for node in nodes { state.missedAt[node] = nil }
-        }
+    func note(_ answers: [Announcement], askedAt: Duration) { context.note(answers, askedAt: askedAt) }
+    func noteRefusal(by node: NodeID, at _: Duration) { context.destinations.apply(.full(nil), to: node) }
+    package func warning(adding bytes: Int64, with settings: OwnerSettings) -> Note? {
+        table.spaceWarning(adding: bytes, with: settings)
     }
-    /// Nodes that let a question go by after that moment.
-    func missed(since uptime: Duration) -> Set<NodeID> {
-        state.withLock { Set($0.missedAt.filter { $0.value > uptime }.keys) }
-    }
-    /// Nodes were gone right after a challenge. Returns those that were so after the one before, too: a node that dies does it once.
+    package var faults: RetrievalFaults { context.faults }
+    package var sightings: Sightings { Sightings(lastSeen: table.records.compactMapValues(\.sighting?.lastSeen)) }
+    package var firstCheck: Promise<Void> { context.destinations.firstCheck }
+    func missed(since uptime: Duration) -> Set<NodeID> { table.nodes { $0.hasMissedCheck(since: uptime) } }
     func vanishedAgain(_ nodes: Set<NodeID>) -> Set<NodeID> {
-        state.withLock { state in
-            defer { state.vanished.formUnion(nodes) }
-            return state.vanished.intersection(nodes)
-        }
+        defer { context.destinations.apply(.vanished, to: nodes) }
+        return table.nodes(where: \.hasVanished).intersection(nodes)
     }
-    func answeredChallenge(_ nodes: Set<NodeID>) { state.withLock { $0.vanished.subtract(nodes) } }
-    /// Nothing came of asking the node for what it was given up with.
-    func excuse(_ node: NodeID, until uptime: Duration) { state.withLock { $0.excusedUntil[node] = uptime } }
-    func excused(at uptime: Duration) -> Set<NodeID> {
-        state.withLock { Set($0.excusedUntil.filter { $0.value > uptime }.keys) }
+    func excuse(_ node: NodeID, until uptime: Duration) {
+        context.destinations.apply(.excused(until: uptime), to: node)
     }
-    /// How many holders are worth waiting for: as many as answered the last question to everybody, and one at least; nil when
-    /// nobody asked one yet.
-    var answering: Int? { state.withLock(\.answering) }
-    func note(answering count: Int) { state.withLock { $0.answering = max(count, 1) } }
-    /// This node's own holder answers broadcasts too, although it is never counted among the holders.
-    var hasOwnHolder: Bool { state.withLock(\.hasOwnHolder) }
-    func noteOwnHolder() { state.withLock { $0.hasOwnHolder = true } }
-    /// The broker has started with this process, so peers may be absent until then only because they are reconnecting.
-    package func expectReconnects(until uptime: Duration) { state.withLock { $0.reconnectEnd = uptime } }
-    package func expectsReconnects(at uptime: Duration) -> Bool { state.withLock { uptime < $0.reconnectEnd } }
-    /// Once in this process, for each node that is leaving.
-    func isFirstSweep(of node: NodeID) -> Bool { state.withLock { $0.swept.insert(node).inserted } }
-    /// Nodes that were removed or declared lost. A receipt that was still on its way must not make them count again.
-    var retired: Set<NodeID> { state.withLock { Set($0.retiredAt.keys) } }
-    func retire(_ nodes: Set<NodeID>, at uptime: Duration) {
-        state.withLock { state in
-            for node in nodes { state.retiredAt[node] = uptime }
-        }
+    func excused(at uptime: Duration) -> Set<NodeID> { table.nodes { $0.isExcused(at: uptime) } }
+    var answering: Int? { table.expectedAnswers }
+    package func expectReconnects(until uptime: Duration) {
+        context.destinations.update { $0.reconnectsUntil = uptime }
     }
-    /// Nodes answered a request that was sent at `uptime`. Those that were retired before it are back.
-    func reinstate(_ nodes: Set<NodeID>, askedAt uptime: Duration) {
-        state.withLock { $0.retiredAt = $0.retiredAt.filter { !nodes.contains($0.key) || $0.value >= uptime } }
+    package func expectsReconnects(at uptime: Duration) -> Bool { uptime < table.reconnectsUntil }
+    func isFirstSweep(of node: NodeID) -> Bool {
+        defer { context.destinations.apply(.swept, to: node) }
+        return !table[node].wasSwept
     }
-    /// Holders that answer, but whose stores do not work.
-    package var unusable: Set<NodeID> { state.withLock(\.unusable) }
-    func note(unusable: Set<NodeID>, among asked: Set<NodeID>) {
-        state.withLock { $0.unusable = $0.unusable.subtracting(asked).union(unusable) }
-    }
-    func note(restarted nodes: [NodeID]) { state.withLock { $0.restarted.formUnion(nodes) } }
-    /// The holders that may have started since the last call.
-    func takeRestarted() -> Set<NodeID> {
-        state.withLock { state in
-            defer { state.restarted = [] }
-            return state.restarted
-        }
-    }
-    func keep(_ roll: Roll, at uptime: Duration) { state.withLock { $0.roll = (roll, uptime) } }
-    /// Of nodes that hold something and want it moved away, as they said last.
-    package var leaving: [NodeID: LeaveNotice] { state.withLock { $0.roll?.roll.leaving ?? [:] } }
+    var retired: Set<NodeID> { table.nodes(where: \.isRemoved) }
+    func reinstate(_: Set<NodeID>, askedAt _: Duration) {}
+    package var unusable: Set<NodeID> { table.nodes(where: \.isStoreUnusable) }
+    func takeRestarted() -> Set<NodeID> { context.destinations.update { $0.takeRestarted() } }
+    package var leaving: [NodeID: LeaveNotice] { table.leaving }
     func roll(since uptime: Duration) -> Roll? {
-        state.withLock { state in state.roll.flatMap { $0.at >= uptime ? $0.roll : nil } }
+        table.checkedAt.flatMap { $0 >= uptime ? Roll(present: table.nodes(where: \.lastCheck.isPresent)) : nil }
+    }
+}
+
+struct NodePaces: Sendable {
+    let destinations: SharedDestinationTable
+    let path: any WritableKeyPath<DestinationPaces, LinkPace> & Sendable
+
+    func begin(_ bytes: Int, at node: NodeID, now: Duration) -> LinkPace.Passage {
+        destinations.measure(node) { $0[keyPath: path].begin(bytes, now: now) }
+    }
+    func end(_ passage: LinkPace.Passage, at node: NodeID, now: Duration) {
+        destinations.measure(node) { $0[keyPath: path].end(passage, now: now) }
+    }
+    func giveUp(_ passage: LinkPace.Passage, at node: NodeID) {
+        destinations.measure(node) { $0[keyPath: path].giveUp(passage) }
+    }
+    func forget(_ passage: LinkPace.Passage, at node: NodeID) {
+        destinations.measure(node) { $0[keyPath: path].forget(passage) }
+    }
+    func allowance(for bytes: Int, at node: NodeID) -> Duration {
+        destinations[node].paces[keyPath: path].allowance(for: bytes)
+    }
+    func width(at nodes: Set<NodeID>, within range: ClosedRange<Int>) -> Int {
+        nodes.map { destinations[$0].paces[keyPath: path].width(within: range) }.min()
+            ?? LinkPace().width(within: range)
+    }
+    func speed(at node: NodeID) -> Double? { destinations[node].paces[keyPath: path].speed }
+    func isKnown(_ node: NodeID) -> Bool { speed(at: node) != nil }
+}
+
+extension OwnerContext {
+    package var attendance: Attendance { Attendance(context: self) }
+    var paces: (taking: NodePaces, proving: NodePaces) {
+        (NodePaces(destinations: destinations, path: \.upload), NodePaces(destinations: destinations, path: \.proof))
+    }
+    package func forNewWork() -> OwnerContext { self }
+}
+
+extension KnownStore {
+    package enum Condition: Sendable {
+        case unchecked, opening, unplugged, ejected
+        case attached(any AttachedStore)
+        case failed(Failure)
+    }
+
+    package var condition: Condition {
+        get {
+            if let attached { return .attached(attached) }
+            if let failure { return .failed(failure) }
+            return switch status.reachability.value {
+            case .absent: .unplugged
+            case .ejected: .ejected
+            case .unchecked: .unchecked
+            default: .opening
+            }
+        }
+        set {
+            if case .attached(let holder) = newValue { attached = holder } else { attached = nil }
+            let event: DestinationEvent =
+                switch newValue {
+                case .unchecked: .closed
+                case .opening: .opening
+                case .unplugged: .unplugged
+                case .ejected: .ejected
+                case .attached: .attached
+                case .failed(let failure): .unresponsive(failure)
+                }
+            destinations.apply(event, to: id)
+        }
+    }
+
+    private var failure: Failure? { status.mayRead ? nil : status.cause }
+
+    package var writeFailure: StoreWriteFailure? {
+        get {
+            let writability = status.writability
+            guard writability.value == .full || writability.value == .failing else { return nil }
+            let reason = writability.cause?.message.split(separator: ": ", maxSplits: 1).last.map(String.init)
+            return StoreWriteFailure(name: store.name, reason: writability.value == .full ? nil : reason)
+        }
+        set {
+            guard let newValue else { return destinations.apply(.writeSucceeded, to: id) }
+            destinations.apply(newValue.isFull ? .full(newValue.failure) : .writeFailed(newValue.failure), to: id)
+        }
     }
 }

@@ -32,7 +32,7 @@ package struct Discovery: Sendable {
             try await listen(to: isForThem ? expected : nil, missedAfter: span, $0)
         }
         guard !isForThem else { return found }
-        context.attendance.note(answering: found.count)
+        context.destinations.update { $0.expectedAnswers = max(found.count, 1) }
         try await compare(leads)
         if wanted > .zero, !group.isLarge, !found.isEmpty, !context.isReader {
             try await correctAlarms(after: span, found, group)
@@ -90,8 +90,10 @@ package struct Discovery: Sendable {
     package func takers() async throws -> Set<NodeID> {
         var found = try await holders()
         let offline = try await context.catalog.silences().filter { $0.value.missedAt != nil }.keys
-        let late = try await seenLately().subtracting(offline).subtracting(context.attendance.retired)
-            .subtracting(found.map(\.node))
+        let late = try await seenLately().subtracting(offline).subtracting(
+            context.destinations.nodes(where: \.isRemoved)
+        )
+        .subtracting(found.map(\.node))
         if !late.isEmpty {
             found += try await Discovery(context, patience: patience * 4).holders(expecting: late, isForThem: true)
         }
@@ -151,7 +153,7 @@ package struct Discovery: Sendable {
             request($0, missedAfter: span)
         } accept: { answer, request -> Announcement? in
             guard let announcement = try? Announcement.verified(answer, request: request) else { return nil }
-            if announcement.node == ownNode { context.attendance.noteOwnHolder() }
+            if announcement.node == ownNode { context.destinations.update { $0.hasOwnHolder = true } }
             guard announcement.node != ownNode, these?.contains(announcement.node) ?? true,
                 context.believes(announcement.node, labelled: announcement.label),
                 heard.isNew(announcement.node)

@@ -12,16 +12,14 @@ extension OwnerContext {
             do throws(FabricError) {
                 return try await ask(timeout)
             } catch {
-                guard let awaited = settings.awaited, awaited.nodes.contains(node), !Task.isCancelled,
-                    error.isSilence
-                else { throw error }
+                guard destinations[node].recovery == .awaited, !Task.isCancelled, error.isSilence else { throw error }
                 let waited = time.uptime - start
                 // Members reconnect some seconds after the broker is back.
                 let mayReturn =
-                    waited < AwaitedHolders.reconnectTime && (error.kind == .nobody || broker.mended != mended)
+                    waited < RecoveryWait.reconnectTime && (error.kind == .nobody || broker.mended != mended)
                 let isConnected = mayReturn ? true : await Greeting(self).isConnected(node)
-                guard isConnected, waited < AwaitedHolders.patience else {
-                    awaited.giveUp(node)
+                guard isConnected, waited < RecoveryWait.timeout else {
+                    destinations.apply(.recovery(.givenUp), to: node)
                     throw error
                 }
                 // A request can also time out at once, when the broker goes.

@@ -17,14 +17,25 @@ package struct Roll: Sendable, Equatable {
     package var clocksOff: [NodeID: Duration] = [:]
     /// Of those that answered, have something of this owner's and want it moved away.
     package var leaving: [NodeID: LeaveNotice] = [:]
-    /// In a large network: the nodes that were asked to miss this owner.
-    var watching: Set<NodeID> = []
+}
+
+extension Roll {
+    /// The last complete one. Nodes that it gave up were reported then.
+    fileprivate init(_ table: DestinationTable, silences: [NodeID: Silence], clocksOff: [NodeID: Duration]) {
+        self.init(
+            present: table.nodes(where: \.lastCheck.isPresent),
+            silent: silences.filter { table[$0.key].lastCheck.isSilent },
+            incompatible: table.nodes { $0.lastCheck.isHolding && !$0.lastCheck.isPresent && !$0.lastCheck.isSilent },
+            unusable: table.nodes(where: \.isStoreUnusable),
+            clocksOff: clocksOff.filter { table[$0.key].lastCheck.isHolding }, leaving: table.leaving)
+    }
 }
 
 /// Looks around, and keeps count of the silence of nodes that hold something: one question to all, and one more to those that
 /// did not answer it. In a large network, it usually asks only the `HolderGroup`.
 package struct RollCall: Sendable {
     private let context: OwnerContext
+    private var destinations: SharedDestinationTable { context.destinations }
     /// How often the running node looks around, at least.
     package static let every: Duration = .seconds(600)
     /// For nodes that are slow to answer.
@@ -42,11 +53,11 @@ package struct RollCall: Sendable {
 
     /// A roll that is at most so old, or a new one.
     func run(atMost age: Duration) async throws -> Roll {
-        if context.clock.finding != .unknown, let roll = context.attendance.roll(since: context.time.uptime - age) {
-            try context.clock.check()
-            return roll
-        }
-        return try await run()
+        let table = destinations.table
+        guard context.clock.finding != .unknown, let checkedAt = table.checkedAt, context.time.uptime - checkedAt <= age
+        else { return try await run() }
+        try context.clock.check()
+        return Roll(table, silences: try await context.catalog.silences(), clocksOff: context.clock.off)
     }
 
     /// - Parameter others: nodes to wait for besides those that hold something.
@@ -54,54 +65,76 @@ package struct RollCall: Sendable {
     ///   is the reason: then nothing is known of anybody.
     package func run(asksEverybody: Bool = false, expecting others: Set<NodeID> = []) async throws -> Roll {
         try await dropRetired()
-        let (askedAt, partial) = (context.time.uptime, context.partialBroadcasts)
+        let (askedAt, partial) = (context.time.uptime, context.client.partialBroadcasts)
         let holding = Set(try await context.catalog.nextAudits().keys)
         // Who was given up has nothing that counts, and may be back.
         let expected = holding.union(try await recentlyGivenUp()).union(others)
         let before = try await context.holderGroup()
         let found = try await call(expected, of: before, asksEverybody: asksEverybody)
         var roll = Roll()
-        if before.isLarge { roll.watching = before.holding.union(watching.subtracting(found.map(\.node))) }
+        let watchers = before.isLarge ? before.holding.union(watching.subtracting(found.map(\.node))) : []
         roll.present = Set(found.map(\.node))
         if roll.present.isEmpty { try await compareClocks() }
         try context.clock.check()
         roll.clocksOff = context.clock.off.filter { holding.contains($0.key) }
         let released = Set(try await context.catalog.pendingReleases().keys)
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
-        let now = context.time.now
-        let sightings = context.attendance.sightings
-        let isNews = sightings.add(found.map { $0.known(at: now) }, known: try await context.catalog.nodes())
+        let sightings = found.map { $0.known(at: context.time.now) }
+        destinations.update { $0.note(sightings: sightings) }
+        let isNews = Self.areNews(sightings, to: try await context.catalog.nodes())
         let isSaved = isNews || !isRoutine || !context.isQuietTime || !holding.isSubset(of: roll.present)
-        if isSaved { try await sightings.save(in: context) }
+        if isSaved { try await context.saveChecks() }
         // A greeting opens a link.
         let group = try await context.holderGroup()
         let partners = group.isLarge ? group.members.union(expected) : roll.present
         try await Greeting(context).greet(found.filter { partners.contains($0.node) })
         roll.unusable = try await StoreCheck(context).run(roll.present.intersection(expected))
         roll.present.subtract(roll.unusable)
-        context.attendance.space.note(found.filter { !roll.unusable.contains($0.node) }, askedAt: askedAt)
-        context.attendance.reinstate(roll.present, askedAt: askedAt)
+        context.note(found.filter { !roll.unusable.contains($0.node) }, askedAt: askedAt)
         try await note(answered: roll.present)
-        guard context.partialBroadcasts == partial || !context.bypassesBroker else {
+        guard context.client.partialBroadcasts == partial || !context.bypassesBroker else {
             roll.unasked = holding.subtracting(roll.present)
-            context.attendance.firstCheck.fulfil(.success(()))
+            destinations.firstCheck.fulfil(.success(()))
             return roll
         }
         let silent = try await silent(among: holding.subtracting(roll.present))
         roll.silent = try await note(missed: silent, owesProof: false)
         roll.incompatible = holding.subtracting(roll.present).subtracting(silent)
-        sightings.add(
-            Dictionary(uniqueKeysWithValues: holding.map { ($0, NodeRecord(wasThere: !silent.contains($0))) }))
-        if isSaved { try await sightings.save(in: context) }
+        let reliability = Dictionary(
+            uniqueKeysWithValues: holding.map { ($0, NodeRecord(wasThere: !silent.contains($0))) })
+        destinations.update { $0.note(reliability: reliability) }
+        if isSaved { try await context.saveChecks() }
         for (node, silence) in roll.silent where LossRule.isLost(silence, grace: context.settings.grace) {
             roll.givenUp[node] = try await giveUp(node)
         }
-        context.attendance.keep(roll, at: context.time.uptime)
-        context.attendance.firstCheck.fulfil(.success(()))
+        complete(roll, holding: holding, watchers: watchers)
+        destinations.firstCheck.fulfil(.success(()))
         return roll
     }
 
-    private var watching: Set<NodeID> { context.attendance.roll(since: .zero)?.watching ?? [] }
+    /// Whether the catalog must learn of them now, because it does not know a node as it is, or has not for a day.
+    private static func areNews(_ sightings: [KnownNode], to known: [KnownNode]) -> Bool {
+        !sightings.allSatisfy { node in
+            known.contains {
+                ($0.id, $0.agreementKey, $0.label) == (node.id, node.agreementKey, node.label)
+                    && node.lastSeen.since($0.lastSeen) < DailyHour.overdue
+            }
+        }
+    }
+
+    private func complete(_ roll: Roll, holding: Set<NodeID>, watchers: Set<NodeID>) {
+        var results: [NodeID: DestinationRecord.CheckResult] = [:]
+        for node in roll.present.union(holding).union(watchers).union(roll.leaving.keys) {
+            results[node] = DestinationRecord.CheckResult(
+                isHolding: holding.contains(node), isPresent: roll.present.contains(node),
+                isSilent: roll.silent[node] != nil,
+                leaving: roll.leaving[node], isWatching: watchers.contains(node))
+        }
+        let now = context.time.uptime
+        destinations.update { $0.completeCheck(results, at: now) }
+    }
+
+    private var watching: Set<NodeID> { destinations.nodes(where: \.lastCheck.isWatching) }
 
     private func call(
         _ expected: Set<NodeID>, of group: HolderGroup, asksEverybody: Bool
@@ -151,9 +184,9 @@ package struct RollCall: Sendable {
         }
         let answering = heard.union(unheard.subtracting(survey.missing(of: unheard)))
         let present = answering.subtracting(try await StoreCheck(context).run(answering))
-        try await note(answered: present.subtracting(context.attendance.retired))
+        try await note(answered: present.subtracting(destinations.nodes(where: \.isRemoved)))
         try await note(missed: silent(among: unheard.union(answering).subtracting(present)), owesProof: false)
-        context.attendance.firstCheck.fulfil(.success(()))
+        destinations.firstCheck.fulfil(.success(()))
         return []
     }
 
@@ -166,7 +199,7 @@ package struct RollCall: Sendable {
 
     /// Gives up replicas that were recorded after their node was retired.
     private func dropRetired() async throws(CatalogError) {
-        let retired = context.attendance.retired
+        let retired = destinations.nodes(where: \.isRemoved)
         guard !retired.isEmpty else { return }
         _ = try await declareLost(retired.intersection(try await context.holdingNodes()))
     }
@@ -186,10 +219,9 @@ package struct RollCall: Sendable {
 
     /// Nodes gave an answer of any kind, or one to a challenge.
     func note(answered nodes: Set<NodeID>, challenge: Bool = false) async throws(CatalogError) {
-        let nodes = nodes.subtracting(context.attendance.unusable)
+        let nodes = nodes.subtracting(destinations.nodes(where: \.isStoreUnusable))
         guard !nodes.isEmpty else { return }
-        context.attendance.answered(nodes)
-        if challenge { context.attendance.answeredChallenge(nodes) }
+        destinations.apply(.passedCheck(isChallenge: challenge), to: nodes)
         try await context.catalog.answered(nodes.sorted(), challenge: challenge)
     }
 
@@ -197,15 +229,16 @@ package struct RollCall: Sendable {
     @discardableResult
     package func note(missed nodes: Set<NodeID>, owesProof: Bool) async throws(CatalogError) -> [NodeID: Silence] {
         guard !nodes.isEmpty else { return [:] }
-        let (uptime, now) = (context.time.uptime, context.time.now)
         let known = try await context.catalog.silences()
+        let (uptime, now) = (context.time.uptime, context.time.now)
         let missed = nodes.sorted().map { node in
             MissedAnswer(
                 node,
                 span: LossRule.span(
-                    since: context.attendance.missed(node, at: uptime), recorded: known[node]?.missedAt,
+                    since: destinations[node].missedAt, recorded: known[node]?.missedAt,
                     uptime: uptime, now: now), owesProof: owesProof)
         }
+        destinations.apply(.missedCheck, to: nodes)
         return try await context.catalog.missed(missed, at: now)
     }
 
@@ -213,7 +246,7 @@ package struct RollCall: Sendable {
     package func expel(_ nodes: Set<NodeID>) async throws(CatalogError) -> Int {
         // The node of a bucket that has become an own store may be removed from its network.
         let nodes = nodes.filter(context.stores.isPeer)
-        context.attendance.retire(nodes, at: context.time.uptime)
+        destinations.apply(.removed, to: nodes)
         return try await declareLost(nodes)
     }
 

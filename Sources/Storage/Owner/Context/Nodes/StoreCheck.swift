@@ -16,7 +16,7 @@ struct StoreCheck: Sendable {
         let answers = await Greeting(context).ask(nodes.filter { known[$0]?.has(.storeState) == true }.sorted())
         try await record(answers.filter { $0.value.worksWith(.own) }, audited: audited)
         let unusable = nodes.filter { (answers[$0] ?? known[$0])?.store.condition == .unusable }
-        context.attendance.note(unusable: unusable, among: nodes)
+        for node in nodes { context.destinations.apply(.reportedStore(isUsable: !unusable.contains(node)), to: node) }
         return unusable
     }
 

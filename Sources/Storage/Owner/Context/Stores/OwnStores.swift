@@ -16,50 +16,30 @@ package protocol AttachedStore: AnyObject, Sendable {
 
 /// An own store, and what is known of it now.
 package struct KnownStore: Sendable {
-    package enum Condition: Sendable {
-        /// This process does not look at it.
-        case unchecked
-        case opening
-        case attached(any AttachedStore)
-        case unplugged
-        /// Still there, but left alone until it has been unplugged.
-        case ejected
-        case failed(Failure)
-    }
-
     package var store: OwnStore
-    package var condition = Condition.unchecked
+    /// Its holder, while it is open.
+    package var attached: (any AttachedStore)?
     package var record: StoreRecord
-    /// Why the last write failed, until one succeeds.
-    package var writeFailure: StoreWriteFailure?
     /// The uptime at which the user asked to eject it.
     package var ejectedAt: Duration?
     /// Of a disk, when it was last looked at.
     package var freeBytes: Int64?
     /// Files of a disk are open, so it cannot be unmounted.
     package var isInUse = false
-
-    package init(_ store: OwnStore, record: StoreRecord) { (self.store, self.record) = (store, record) }
+    let destinations: SharedDestinationTable
 
     package var id: NodeID { store.id }
 
-    package var attached: (any AttachedStore)? { if case .attached(let holder) = condition { holder } else { nil } }
+    /// Its record in the table of destinations, as it is now.
+    package var status: DestinationRecord { destinations[id] }
 
     /// The holder, if it takes copies.
-    package var writable: (any AttachedStore)? { store.role != nil && attached?.writeObstacle == nil ? attached : nil }
+    package var writable: (any AttachedStore)? { attached?.writeObstacle == nil && status.mayWrite ? attached : nil }
 
-    package var isAway: Bool {
-        switch condition {
-        case .unplugged, .ejected: true
-        case .unchecked, .opening, .attached, .failed: false
-        }
-    }
+    package var isAway: Bool { status.state == .away }
 
-    /// Whether its copies can be counted on. Those of a disk that is away can, for as long as that is normal.
-    package func isUsable(at now: Timestamp) -> Bool {
-        if case .failed = condition { return false }
-        return !isAway || now.since(record.currentAt ?? record.addedAt) <= store.awayMax
-    }
+    /// Whether it has gone without catching up for longer than is normal.
+    package func isOverdue(at now: Timestamp) -> Bool { now.since(record.currentAt ?? record.addedAt) > store.awayMax }
 
     package var isOffSite: Bool { store.isOffSite && (store.site.isBucket || isUnplugged) }
 
@@ -69,19 +49,18 @@ package struct KnownStore: Sendable {
         return store.site.lockSeconds > 0 && record.traits.isLockProven && record.lockedUntil ?? now > now
     }
 
-    private var isUnplugged: Bool { if case .unplugged = condition { true } else { false } }
+    private var isUnplugged: Bool { status.reachability.value == .absent }
 
-    var isEjected: Bool { if case .ejected = condition { true } else { false } }
+    var isEjected: Bool { status.reachability.value == .ejected }
 
     /// "usb is unplugged"
     package var absence: String {
-        switch condition {
-        case .failed(let failure): "\(store.name): \(failure.message)"
-        case .attached(let holder): "\(store.name): \(holder.writeObstacle ?? "it is only read")"
-        case .ejected: "\(store.name) was ejected"
-        case .unplugged: "\(store.name) is unplugged"
-        case .unchecked, .opening: "\(store.name) is not open yet"
-        }
+        let status = status
+        if !status.mayRead, let cause = status.cause { return "\(store.name): \(cause.message)" }
+        if let attached { return "\(store.name): \(attached.writeObstacle ?? "it is only read")" }
+        if let cause = status.cause { return "\(store.name): \(cause.message)" }
+        if isEjected { return "\(store.name) was ejected" }
+        return "\(store.name) \(isUnplugged ? "is unplugged" : "is not open yet")"
     }
 }
 
@@ -92,8 +71,27 @@ package final class OwnStores: Sendable {
     /// Looks for stores that have come, and returns once those are open.
     package let lookAgain = Latest<@Sendable () async -> Void>({})
     let saving = AsyncLock()
+    private let destinations: SharedDestinationTable
 
-    package init() {}
+    init(_ destinations: SharedDestinationTable) { self.destinations = destinations }
+
+    /// - Parameter records: what the catalog has saved, by the stores' ids.
+    package func configure(_ stores: [OwnStore], records: [String: StoreRecord], now: Timestamp) {
+        for id in ids.subtracting(stores.map(\.id)) { destinations.update { $0.forget(id) } }
+        for store in stores {
+            destinations.apply(.configured(store.site.isBucket ? .bucket : .disk, role: store.role), to: store.id)
+        }
+        known.update { all in
+            all = stores.map { store in
+                let record = records[store.id.description] ?? StoreRecord(addedAt: now)
+                var known =
+                    all.first { $0.id == store.id }
+                    ?? KnownStore(store: store, record: record, destinations: destinations)
+                known.store = store
+                return known
+            }
+        }
+    }
 
     package var all: [KnownStore] { known.value }
     package var isEmpty: Bool { all.isEmpty }
@@ -105,7 +103,7 @@ package final class OwnStores: Sendable {
 
     package func isPeer(_ node: NodeID) -> Bool { self[node] == nil }
 
-    func countsTowardsQuorum(_ node: NodeID) -> Bool { self[node].map { $0.store.role == .counted } ?? true }
+    func countsTowardsQuorum(_ node: NodeID) -> Bool { destinations[node].role == .counted }
 
     package func change(_ node: NodeID, _ edit: (inout KnownStore) -> Void) {
         known.update { all in
@@ -143,11 +141,17 @@ extension OwnerContext {
     /// and its source may have changed in part, so such content is read and stored again.
     func areWithinReach(_ chunks: [CatalogChunk]) async throws(CatalogError) -> Bool {
         guard chunks.allSatisfy(\.isThere) else { return false }
-        let away = Set(stores.all.filter { $0.attached == nil }.map(\.id))
-        let doubtful = chunks.filter { $0.spareNow < 0 }.map(\.id)
-        guard !away.isEmpty, !doubtful.isEmpty else { return true }
+        let away = stores.all.filter { $0.attached == nil || !$0.status.replicasCount(for: .deduplication) }
+        guard !away.isEmpty else { return true }
+        // The catalog counts the replicas of these stores among the live ones.
+        let counted = away.count { $0.status.replicasCount(for: .repair) }
+        let doubtful = chunks.filter { $0.spareNow < ($0.pieces == nil ? counted : 0) }.map(\.id)
+        guard !doubtful.isEmpty else { return true }
+        let absent = Set(away.map(\.id))
         let replicas = try await catalog.replicas(of: doubtful)
-        return doubtful.allSatisfy { replicas[$0, default: []].contains { $0.state.counts && !away.contains($0.node) } }
+        return doubtful.allSatisfy {
+            replicas[$0, default: []].contains { $0.state.counts && !absent.contains($0.node) }
+        }
     }
 
     /// For work that own stores can do by themselves: if the broker is away now, it is not waited for.

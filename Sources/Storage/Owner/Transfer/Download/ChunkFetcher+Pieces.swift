@@ -2,9 +2,8 @@ import QuloudCore
 
 /// Chunks that lie in pieces.
 extension ChunkFetcher {
-    /// The sealed chunk from whichever pieces come first; `nil` when it does not lie in pieces.
-    /// - Throws: `ChunkUnavailable` when too few are to be had.
-    func joined(_ chunk: ChunkID, _ ref: ChunkRef?) async throws -> [UInt8]? {
+    /// nil for a chunk that does not lie in pieces.
+    func pieceSearch(for chunk: ChunkID, _ ref: ChunkRef?) async throws -> PieceSearch? {
         var pieces = try await context.catalog.pieces(of: [chunk])[chunk, default: []]
         var whole = pieces.isEmpty ? nil : try await context.catalog.chunks([chunk])[chunk]
         if pieces.isEmpty, let ref, let told = context.told.list(of: chunk) {
@@ -15,20 +14,20 @@ extension ChunkFetcher {
         let replicas = try await context.catalog.replicas(of: pieces.map(\.id))
         let sources = pieces.map { piece in
             let nodes = replicas[piece.id, default: []].filter(\.state.counts).map(\.node)
-            let ranks = nodes.filter { !context.silence.isSilent($0) }.map(context.paces.giving.rank)
+            let records = nodes.map { context.destinations[$0] }
+            let ranks = records.filter { !$0.downloadWait.isSilent(at: context.time.uptime) }.map(\.paces.downloadRank)
             return PieceSource(piece: piece, nodes: nodes, rank: ranks.min() ?? .max)
         }
-        var search = PieceSearch(needed: cutter.counts.needed)
-        // At first those that are known to be somewhere; then whatever anybody has.
-        try await gather(sources.filter { !$0.nodes.isEmpty }.bestFirst, .known, &search)
-        if !search.isDone { try await gather(sources.bestFirst, .anywhere, &search, spare: sources.count) }
-        guard search.isDone, let sealed = cutter.join(search.found) else {
-            let found = "found \(search.found.count) of the \(Wording.count(search.needed, "piece")) needed"
-            let attempts = Set(search.failures.flatMap(\.attempts)).sorted()
-            let metDamage = search.failures.contains { $0.metDamage }
-            throw ChunkUnavailable(chunk: chunk, attempts: [found] + attempts, metDamage: metDamage)
+        return PieceSearch(chunk: chunk, cutter: cutter, sources: sources.bestFirst)
+    }
+
+    /// The sealed chunk from whichever pieces come first; nil when too few are to be had.
+    func joined(_ search: inout PieceSearch, _ effort: Effort) async throws -> [UInt8]? {
+        switch effort {
+        case .known: try await gather(search.sources.filter { !$0.nodes.isEmpty }, effort, &search)
+        case .anywhere: try await gather(search.sources, effort, &search, spare: search.sources.count)
         }
-        return sealed
+        return search.isDone ? search.cutter.join(search.found) : nil
     }
 
     private enum Event: Sendable {
@@ -77,7 +76,7 @@ extension ChunkFetcher {
             group.cancelAll()
         }
         for (source, since) in open.values where time.uptime - since >= patience {
-            for node in source.nodes { context.silence.note(silent: node, after: time.uptime - since) }
+            context.destinations.apply(.download(.timedOut(after: time.uptime - since)), to: source.nodes)
         }
     }
 
@@ -91,8 +90,8 @@ extension ChunkFetcher {
 
     /// What a piece may take before another one is asked for, too.
     private func lateness(of source: PieceSource) -> Duration {
-        .seconds(2)
-            + (source.nodes.map { context.paces.giving.allowance(for: source.piece.sealedSize, at: $0) }.min() ?? .zero)
+        let paces = source.nodes.map { context.destinations[$0].paces.download }
+        return .seconds(2) + (paces.map { $0.allowance(for: source.piece.sealedSize) }.min() ?? .zero)
     }
 }
 
@@ -100,7 +99,7 @@ extension ChunkFetcher {
 private struct PieceSource: Sendable {
     let piece: CatalogChunk
     let nodes: [NodeID]
-    /// As `NodePaces.rank`; the highest for the silent.
+    /// As `DestinationPaces.downloadRank`; the highest for the silent.
     let rank: Int
     var number: Int { piece.piece?.number ?? 0 }
 }
@@ -112,9 +111,23 @@ extension [PieceSource] {
     }
 }
 
-private struct PieceSearch {
-    let needed: Int
-    var found: [Int: [UInt8]] = [:]
-    var failures: [ChunkUnavailable] = []
-    var isDone: Bool { found.count >= needed }
+/// The pieces of one chunk that have come so far.
+struct PieceSearch {
+    fileprivate let chunk: ChunkID
+    fileprivate let cutter: PieceCutter
+    /// Best first.
+    fileprivate let sources: [PieceSource]
+    fileprivate var found: [Int: [UInt8]] = [:]
+    fileprivate var failures: [ChunkUnavailable] = []
+
+    fileprivate var needed: Int { cutter.counts.needed }
+    fileprivate var isDone: Bool { found.count >= needed }
+
+    /// Why the chunk could not be put together.
+    var shortfall: ChunkUnavailable {
+        let count = "found \(found.count) of the \(Wording.count(needed, "piece")) needed"
+        return ChunkUnavailable(
+            chunk: chunk, attempts: [count] + Set(failures.flatMap(\.attempts)).sorted(),
+            metDamage: failures.contains(where: \.metDamage))
+    }
 }

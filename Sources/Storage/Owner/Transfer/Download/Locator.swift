@@ -49,9 +49,10 @@ package struct Locator: Sendable {
             found.isCut = found.isCut || more.isCut
             found.slowest = max(found.slowest, more.slowest)
         }
-        guard let awaited = context.settings.awaited, !found.isCut else { return found }
+        guard !found.isCut else { return found }
+        let awaited = context.destinations.nodes { $0.recovery == .awaited }
         // Answers to a broadcast bear no name, so whoever gave no receipt may only be slow.
-        let unheard = awaited.nodes.subtracting(found.receipts.values.joined().map(\.receipt.node))
+        let unheard = awaited.subtracting(found.receipts.values.joined().map(\.receipt.node))
         let late = try await unheard.sorted().concurrently { try await askAwaited($0, for: chunks) }
         for more in late { found.add(more) }
         return found
@@ -67,7 +68,7 @@ package struct Locator: Sendable {
         return receipts
     }
 
-    /// `AwaitedHolders` remembers a holder that stays silent, and the recovery names it.
+    /// The table remembers a holder that stays silent, and the recovery names it.
     private func askAwaited(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
         do {
             return Found(receipts: try await ask(node, for: chunks).mapValues { [$0] })
@@ -108,7 +109,7 @@ package struct Locator: Sendable {
         let expected = try await addressees(ids, right, claims(to: chunks), MailboxID(keys.publicKey))
         let (ownNode, heard) = (context.ownNode, Heard<Place>())
         // An empty answer bears no name, so that of this node's own holder has to be allowed for.
-        let countsOwn = ownNode != nil && context.attendance.hasOwnHolder
+        let countsOwn = ownNode != nil && context.destinations.table.hasOwnHolder
         let limit = answers.map { $0 + (countsOwn ? 1 : 0) } ?? 1024
         let (time, start, times) = (context.time, context.time.uptime, Gathered<Duration>())
         let answers = try await context.peers(readingFrom: nil).askAll(.locate, patience: patience, limit: limit) {

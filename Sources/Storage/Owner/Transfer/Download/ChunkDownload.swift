@@ -1,0 +1,223 @@
+import QuloudCore
+
+/// The attempts to get one chunk, or one piece.
+///
+/// First each destination that may have it is asked once, in the order that the table gives, and silent ones are passed
+/// over. Only if none returns it is anybody waited for. So a destination that hangs costs one timeout while another can
+/// serve. Each step returns nil if it did not get the chunk.
+struct ChunkDownload<Value: Sendable> {
+    var context: OwnerContext
+    /// The uptime at which the work began that needs the chunk.
+    let workStart: Duration
+    let chunk: ChunkHandle
+    /// 0 if it is not known.
+    let size: Int
+    private let body: @Sendable (UnsafeRawBufferPointer) -> Value
+    let partialBroadcasts: Int
+
+    private var replicas: [Replica]?
+    /// The destinations that may have it, best first.
+    private(set) var known: [NodeID] = []
+    /// Why each destination that was asked did not return it.
+    private var failures: [NodeID: String] = [:]
+    /// Destinations that answered, and did not return it.
+    private(set) var refusing: Set<NodeID> = []
+    /// Those of them that could not read it just now.
+    private(set) var busy: Set<NodeID> = []
+    private var metDamage = false
+    private var faults: [RetrievalFault] = []
+    /// A holder without a link could not be asked, because the broker is away.
+    var isIncomplete = false
+    /// What keeps all peers from being asked. Own stores are asked all the same.
+    var networkError: FabricError?
+
+    init(
+        _ fetcher: ChunkFetcher, _ chunk: ChunkHandle, size: Int,
+        body: @escaping @Sendable (UnsafeRawBufferPointer) -> Value
+    ) {
+        (context, workStart) = (fetcher.context, fetcher.start)
+        (self.chunk, self.size, self.body) = (chunk, size, body)
+        partialBroadcasts = context.client.partialBroadcasts
+    }
+
+    var destinations: SharedDestinationTable { context.destinations }
+    var hasPeers: Bool { known.contains { destinations[$0].kind.isPeer } }
+
+    /// Whether the catalog counts on the destination for this chunk.
+    func isCounting(_ node: NodeID) -> Bool { replicas?.contains { $0.node == node && $0.state.counts } == true }
+
+    /// Own stores are asked whatever the catalog says of them, since that costs next to nothing.
+    mutating func askStores(withBuckets: Bool) async throws -> Value? {
+        let stores = context.stores.attached.map { (id: $0.id, status: $0.status) }.filter(\.status.answersPromptly)
+        for kind in withBuckets ? [DestinationKind.disk, .bucket] : [.disk] {
+            for store in stores where store.status.kind == kind {
+                if let value = try await askUnlessSilent(store.id) { return value }
+            }
+        }
+        return nil
+    }
+
+    /// Asks the peers that the catalog names, and the own stores that were not asked yet.
+    mutating func askKnown() async throws -> Value? {
+        known = bestFirst(try await loadReplicas())
+        for node in known where failures[node] == nil {
+            if let value = try await askUnlessSilent(node) { return value }
+        }
+        return nil
+    }
+
+    /// The fastest first, of those that nobody doubts; equals in random order, so that the load spreads.
+    private func bestFirst(_ replicas: [Replica]) -> [NodeID] {
+        let peers = replicas.filter { destinations[$0.node].kind.isPeer }.map { ($0.node, Optional($0.state)) }
+        let ranked = (peers + context.stores.attached.map { ($0.id, nil) }).map { node, state in
+            let (record, draw) = (destinations[node], context.entropy.unit())
+            let (doubt, order): (Int, Double) =
+                switch state {
+                case .valid: (0, draw)
+                case .unproved: (0, 1 + draw)
+                case .suspect: (1, draw)
+                case .lost: (2, draw)
+                case nil: (record.kind == .disk ? 3 : 4, draw)
+                }
+            // It is not marked silent if the broker failed with it, as a cluster does for some seconds.
+            let isAbsent = context.links?.isAbsent(node) == true
+            let lateness = isAbsent ? 2 : record.answersPromptly ? 0 : 1
+            return (node: node, rank: (lateness, doubt, record.paces.downloadRank, order))
+        }
+        return ranked.sorted { $0.rank < $1.rank }.map(\.node)
+    }
+
+    private mutating func loadReplicas() async throws(CatalogError) -> [Replica] {
+        if replicas == nil { replicas = try await context.catalog.replicas(of: [chunk.id])[chunk.id] ?? [] }
+        return replicas ?? []
+    }
+
+    private mutating func askUnlessSilent(_ node: NodeID) async throws -> Value? {
+        var isSilent: Bool { destinations[node].downloadWait.isSilent(at: context.time.uptime) }
+        guard !isSilent else { return nil }
+        let record = destinations[node]
+        let timeout = record.kind == .bucket ? DownloadWait.budget : DownloadWait.first
+        guard record.kind.isPeer, record.paces.download.speed == nil else {
+            return try await ask(node, within: timeout)
+        }
+        let (gate, bytes) = (destinations.trialGate(of: node), expectedBytes)
+        try await gate.enter(bytes)
+        guard destinations[node].paces.download.speed == nil else {
+            gate.leave(bytes)
+            return try await ask(node, within: timeout)
+        }
+        defer { gate.leave(bytes) }
+        return isSilent ? nil : try await ask(node, within: timeout)
+    }
+
+    var expectedBytes: Int { size > 0 ? size : Limits.sealedChunkSizeMax }
+
+    /// Asks one destination, and tells the table how that went.
+    mutating func ask(_ node: NodeID, within timeout: Duration) async throws -> Value? {
+        guard networkError == nil || !destinations[node].kind.isPeer else { return nil }
+        let start = context.time.uptime
+        let wasBusy = busy.remove(node) != nil
+        do {
+            let value = try await retrieve(from: node, within: timeout)
+            destinations.apply(.delivered, to: node)
+            if wasBusy { destinations.apply(.recovered, to: node) }
+            return value
+        } catch {
+            try Task.checkCancellation()
+            failures[node] = Self.describe(error)
+            if let error = error as? FabricError, error.isOfBroker {
+                if await context.client.reachesOthersWithoutBroker() {
+                    isIncomplete = true
+                } else {
+                    networkError = error
+                }
+            } else if (error as? FabricError)?.isSilence == true {
+                destinations.apply(.download(.timedOut(after: context.time.uptime - start)), to: node)
+            } else {
+                try await note(refusal: error, by: node)
+            }
+            return nil
+        }
+    }
+
+    private mutating func note(refusal error: any Error, by node: NodeID) async throws(CatalogError) {
+        refusing.insert(node)
+        guard let refusal = error as? RetrievalError else { return }
+        if refusal != .wrongBytes { destinations.apply(.download(.answered), to: node) }
+        if refusal == .wrongBytes || refusal == .damaged { metDamage = true }
+        if refusal == .busy {
+            busy.insert(node)
+            destinations.apply(.busy(nil), to: node)
+        }
+        guard let replica = try await loadReplicas().first(where: { $0.node == node }),
+            let fault = RetrievalFault(replica, error), !faults.contains(fault)
+        else { return }
+        faults.append(fault)
+        context.faults.note(fault)
+        // A restore goes on without its own notes.
+        _ = try? await context.apply(verdicts: [fault.change(to: replica, context.terms)])
+    }
+
+    /// The destination's line gets the time that it needs on top of the timeout.
+    private func retrieve(from node: NodeID, within timeout: Duration) async throws -> Value {
+        let (kind, time, size, body) = (destinations[node].kind, context.time, size, body)
+        let isLocal = kind.isPeer ? context.links?.isLocal(node) == true : kind == .disk
+        let limit = isLocal ? nil : context.limits.down
+        try await limit?.pass(size)
+        let start = time.uptime
+        let (allowance, passage) = destinations.measure(node) { paces in
+            (paces.download.allowance(for: Limits.sealedChunkSizeMax), paces.download.begin(expectedBytes, now: start))
+        }
+        do {
+            let timeout = kind == .disk ? timeout : timeout + allowance
+            let value = try await NodeRequests(context).retrieve(chunk, from: node, timeout: timeout) { bytes in
+                limit?.charge(bytes.count - size)
+                return body(bytes)
+            }
+            let end = time.uptime
+            destinations.measure(node) { $0.download.end(passage, now: end) }
+            return value
+        } catch {
+            let isLate = (error as? FabricError)?.kind == .timeout
+            if (error as? FabricError)?.isOfBroker == true { limit?.charge(-size) }
+            destinations.measure(node) { isLate ? $0.download.giveUp(passage) : $0.download.forget(passage) }
+            if isLate || Task.isCancelled, kind.isPeer, destinations[node].paces.download.speed == nil {
+                destinations.apply(.download(.abandoned(bytes: size, askedAt: start)), to: node)
+            }
+            throw error
+        }
+    }
+
+    /// Names each destination that may have the chunk, with its cause.
+    /// - Parameter pieces: why the chunk could not be put together.
+    func failure(besides pieces: ChunkUnavailable? = nil) -> any Error {
+        if let networkError { return networkError }
+        let closed = context.stores.all.filter { $0.attached == nil }
+        let silent = known.filter { failures[$0] == nil && (isCounting($0) || !destinations[$0].kind.isPeer) }
+        let nodes = Set(failures.keys).union(silent).subtracting(closed.map(\.id)).sorted()
+        let attempts = nodes.map { node in
+            let (record, store) = (destinations[node], context.stores[node]?.store)
+            // A store that is at fault says why; its holder only says that it cannot read.
+            let cause = store == nil || record.answersPromptly ? nil : record.cause?.message
+            return "\(store?.name ?? node.short): \(cause ?? failures[node] ?? "does not respond")"
+        }
+        let hints = (nodes + closed.map(\.id)).map { destinations[$0] }.filter { !$0.answersPromptly }.compactMap(
+            \.cause?.hint)
+        var seen: Set<String> = []
+        return ChunkUnavailable(
+            chunk: chunk.id,
+            attempts: ((pieces?.attempts ?? []) + attempts + closed.map(\.absence)).filter { seen.insert($0).inserted },
+            metDamage: metDamage || pieces?.metDamage == true, hint: hints.first)
+    }
+
+    private static func describe(_ error: any Error) -> String {
+        switch error {
+        case RetrievalError.wrongBytes: "sent corrupt data"
+        case RetrievalError.notHeld: "does not have it"
+        case RetrievalError.damaged: "reports that its replica is damaged"
+        case RetrievalError.busy: "could not read it"
+        case let error as FabricError: error.description
+        default: Failure(explaining: error).message
+        }
+    }
+}
