@@ -64,7 +64,9 @@ package final class OwnerContext: Sendable {
         self.destinations = destinations ?? SharedDestinationTable(time)
         stores = OwnStores(self.destinations)
         client = DestinationClient(
-            .init(broker: broker, links: links), settings, policy: RequestPolicy(), stores: stores, time: time)
+            .init(broker: broker, links: links, table: self.destinations), settings, policy: RequestPolicy(),
+            stores: stores,
+            time: time)
     }
 
     /// Over a connection to the broker that is never replaced.

@@ -6,9 +6,10 @@ import QuloudRuntime
 extension DestinationClient {
     /// Makes a request on the channel that leads to `node`, once the host's list of holders is known.
     func route<Answer: Sendable>(
-        to node: NodeID, _ kind: QuestionKind, among strangers: Strangers,
+        to node: NodeID, _ kind: QuestionKind,
         _ request: (any HolderChannel) async throws(FabricError) -> Answer
     ) async throws(FabricError) -> Answer {
+        guard let strangers = settings.strangers else { return try await request(members) }
         let refusal = FabricError(.nobody, "node \(node.short) is a stranger")
         guard let account = strangers.account else {
             guard kind.isForStrangers else { throw refusal }

@@ -7,20 +7,24 @@ import Synchronization
 /// An own store or an export's disk is asked within the process. A stranger is asked in the strangers' account of the
 /// broker. A member is asked over a link if there is one, and through the broker otherwise. While the broker is away, a
 /// request waits for it, goes on over links, or fails at once, as the `RequestPolicy` says. Such a failure is never
-/// taken for a holder's silence.
+/// taken for a holder's silence. Answers and silences go into the `DestinationTable`.
+///
+/// Each channel keeps the deadline that it is given, because only it can tell a slow line or disk from a dead one.
 package struct DestinationClient: Asking, Broadcast {
     /// What all clients of a process share.
     final class Network: Sendable {
         let broker: BrokerChannel
         /// nil where everything goes through the broker.
         let links: (any DirectLinks)?
+        let table: SharedDestinationTable
         let watch = BrokerWatch()
         let outage = OutageClock()
         /// Times the outages in which no holder is linked either.
         let isolation = OutageClock()
         let partialBroadcasts = Atomic(0)
 
-        init(broker: BrokerChannel, links: (any DirectLinks)?) {
+        init(broker: BrokerChannel, links: (any DirectLinks)?, table: SharedDestinationTable) {
+            self.table = table
             self.broker = broker
             self.links = links
         }
@@ -49,29 +53,54 @@ package struct DestinationClient: Asking, Broadcast {
 
     var members: any HolderChannel { network.links ?? network.broker }
 
-    /// nil for a node that is not in this process.
-    func localChannel(to node: NodeID) throws(FabricError) -> (any HolderChannel)? {
-        if let disk = policy.exportDisk, disk.node == node { return disk.channel }
-        return try storeChannel(node)
-    }
-
     // MARK: One node
 
     package func ask<Answer: Sendable>(
         _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
     ) async throws(FabricError) -> Answer {
-        if let local = try localChannel(to: node) {
-            return try await local.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        if let disk = policy.exportDisk, disk.node == node {
+            return try await disk.channel.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        }
+        if let store = try storeChannel(node) {
+            try requireReadable(node, for: kind)
+            // Whether a store hangs is found by looking at its medium, which also finds when that is over.
+            return try await recording(kind, to: node, countsSilence: false) { () throws(FabricError) in
+                try await store.ask(node, kind, timeout: timeout, request: request, accept: accept)
+            }
         }
         guard !settings.isAlone else { throw Self.noNetwork }
-        return try await despiteOutage { () throws(FabricError) in
-            guard let strangers = settings.strangers else {
-                return try await members.ask(node, kind, timeout: timeout, request: request, accept: accept)
+        // A download goes on to the next holder soon, and a short timeout proves nothing.
+        let counts = policy.countsSilence && kind != .retrieve && timeout >= DestinationKind.member.busyDeadline
+        return try await recording(kind, to: node, countsSilence: counts) { () throws(FabricError) in
+            try await despiteOutage { () throws(FabricError) in
+                try await route(to: node, kind) { (channel) throws(FabricError) in
+                    try await channel.ask(node, kind, timeout: timeout, request: request, accept: accept)
+                }
             }
-            return try await route(to: node, kind, among: strangers) { (channel) throws(FabricError) in
-                try await channel.ask(node, kind, timeout: timeout, request: request, accept: accept)
-            }
+        }
+    }
+
+    /// A store that is known not to work costs no wait. A download may have no other source, and is let through.
+    private func requireReadable(_ store: NodeID, for kind: QuestionKind) throws(FabricError) {
+        let record = network.table[store]
+        guard kind != .retrieve, !record.mayRead else { return }
+        throw FabricError(.nobody, record.cause?.message ?? "the store does not respond")
+    }
+
+    /// Tells the table how a request went, if every holder answers its kind: other requests go to any node, and older
+    /// holders ignore a greeting.
+    private func recording<Answer: Sendable>(
+        _ kind: QuestionKind, to node: NodeID, countsSilence: Bool, _ request: () async throws(FabricError) -> Answer
+    ) async throws(FabricError) -> Answer {
+        guard kind.isForStrangers, kind != .hello else { return try await request() }
+        do {
+            let answer = try await request()
+            network.table.apply(.answered, to: node)
+            return answer
+        } catch {
+            if error.isSilence { network.table.apply(.unanswered(error, counts: countsSilence), to: node) }
+            throw error
         }
     }
 

@@ -9,8 +9,8 @@ package struct RequestPolicy: Sendable {
     package var goesOnWithStores = false
     /// When false, a chunk that the catalog does not keep is unavailable, and no holder is asked for it.
     package var asksHolders = true
-    /// Whether a request that goes unanswered is evidence against its destination.
-    package var countsSilence = false
+    /// Whether a peer that lets a long deadline pass is unresponsive. Otherwise it is only busy.
+    package var countsSilence = true
     /// A holder in this process that only this work reaches. It also hears this work's broadcasts.
     package var exportDisk: (node: NodeID, channel: any HolderChannel)?
 
@@ -20,6 +20,13 @@ package struct RequestPolicy: Sendable {
     package var overLinks: RequestPolicy {
         var policy = self
         policy.goesOnOverLinks = true
+        return policy
+    }
+
+    /// For a restore, whose own downloads may be what keeps a holder from answering.
+    package var restoring: RequestPolicy {
+        var policy = overLinks
+        policy.countsSilence = false
         return policy
     }
 

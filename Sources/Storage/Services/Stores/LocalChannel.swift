@@ -8,10 +8,12 @@ import Synchronization
 /// time is up. Time counts from the store's last progress: a long proof on a slow disk is no hang. While a task that was
 /// left behind has not returned and the store has not advanced, requests fail at once, so that they do not pile up.
 package final class LocalChannel: HolderChannel {
-    private let holder: AnswerQuestions
+    private let node: NodeID
     private let queues: LocalQueues
+    private let answer: @Sendable (Question) async -> [UInt8]?
+    private let lastProgress: @Sendable () -> Duration
     private let obstacle: @Sendable () -> FabricError?
-    /// The least that a request waits for progress. A disk takes half a minute to spin up.
+    /// The least that a request waits for progress. The medium's own deadline comes first, since it knows the cause.
     private let answerPatience: Duration
     /// The same for an upload. One object may take a bucket many minutes on a slow line.
     private let writePatience: Duration
@@ -24,16 +26,29 @@ package final class LocalChannel: HolderChannel {
 
     /// - Parameters:
     ///   - queues: the fabric of the holder.
+    ///   - lastProgress: the uptime at which the store last got something done.
     ///   - obstacle: why the holder takes nothing now.
     package init(
+        to node: NodeID, over queues: LocalQueues, isBucket: Bool,
+        answer: @escaping @Sendable (Question) async -> [UInt8]?, lastProgress: @escaping @Sendable () -> Duration,
+        obstacle: @escaping @Sendable () -> FabricError?
+    ) {
+        self.node = node
+        self.queues = queues
+        self.answer = answer
+        self.lastProgress = lastProgress
+        self.obstacle = obstacle
+        answerPatience = isBucket ? MediumDeadline.unresponsive * 2 : MediumDeadline.unresponsive + .seconds(5)
+        writePatience = .seconds(isBucket ? 1800 : 120)
+    }
+
+    package convenience init(
         to holder: AnswerQuestions, over queues: LocalQueues, isBucket: Bool = false,
         obstacle: @escaping @Sendable () -> FabricError? = { nil }
     ) {
-        self.holder = holder
-        self.queues = queues
-        self.obstacle = obstacle
-        answerPatience = .seconds(isBucket ? 120 : 45)
-        writePatience = .seconds(isBucket ? 1800 : 120)
+        self.init(
+            to: holder.context.keys.id, over: queues, isBucket: isBucket, answer: { await holder.answer($0) },
+            lastProgress: { holder.context.watch.lastProgress }, obstacle: obstacle)
     }
 
     private var time: any TimeSource { queues.time }
@@ -46,9 +61,10 @@ package final class LocalChannel: HolderChannel {
         let question = Question(
             kind: kind, request: request(Self.address), returnAddress: Self.address, sender: queues.member)
         // A download has other places to try, and comes back with more time.
-        let bytes = try await answer(question, within: kind == .retrieve ? timeout : max(timeout, answerPatience))
+        let bytes = try await awaitAnswer(
+            to: question, within: kind == .retrieve ? timeout : max(timeout, answerPatience))
         guard let answer = bytes?.withUnsafeBytes(accept) else {
-            throw FabricError(.timeout, "the disk did not answer a \(kind.rawValue) request")
+            throw FabricError(.timeout, "the store did not answer a \(kind.rawValue) request")
         }
         return answer
     }
@@ -58,7 +74,7 @@ package final class LocalChannel: HolderChannel {
     /// Offers in lanes are dropped: the only holder has been asked by name.
     package func offer(_ offers: [Offer], in mailbox: MailboxID) async throws(FabricError) -> Set<ChunkID> {
         try requireProgress()
-        for offer in offers where offer.holder == holder.context.keys.id {
+        for offer in offers where offer.holder == node {
             do { try await queues.put(offer, in: mailbox) } catch { throw FabricError(.failed, "cancelled") }
         }
         return []
@@ -68,7 +84,9 @@ package final class LocalChannel: HolderChannel {
         let receipts = await queues.receipts(in: mailbox, limit: limit, wait: wait)
         guard receipts.isEmpty else { return receipts }
         if let failure = queues.failure(of: mailbox) ?? obstacle() { throw failure }
-        if let since = queues.awaited(in: mailbox), time.uptime - since > writePatience { throw hang(since: since) }
+        guard let filledAt = queues.filledAt(mailbox) else { return [] }
+        let since = max(filledAt, lastProgress())
+        guard time.uptime - since < writePatience else { throw hang(since: since) }
         return []
     }
 
@@ -76,27 +94,28 @@ package final class LocalChannel: HolderChannel {
 
     package func close(_ mailbox: MailboxID) { queues.close(mailbox) }
 
-    private func answer(_ question: Question, within patience: Duration) async throws(FabricError) -> [UInt8]? {
+    private func awaitAnswer(to question: Question, within patience: Duration) async throws(FabricError) -> [UInt8]? {
         let start = time.uptime
         let answered = Promise<[UInt8]?>()
-        let work = Task { [holder] in answered.fulfil(.success(await holder.answer(question))) }
+        let work = Task { [answer] in answered.fulfil(.success(await answer(question))) }
         defer { work.cancel() }
         while true {
-            let since = max(start, queues.progressAt)
+            let since = max(start, lastProgress())
             let left = min(since + patience, start + max(patience, Self.answerTimeMax)) - time.uptime
             guard left > .zero else {
                 abandon(work, stuckSince: since)
                 throw hang(since: since)
             }
             do {
-                if let answer = try await time.limit(left, { try await answered.value() }) { return answer }
+                if let bytes = try await time.limit(left, { try await answered.value() }) { return bytes }
             } catch { throw FabricError(.failed, "cancelled") }
         }
     }
 
     private func abandon(_ work: Task<Void, Never>, stuckSince since: Duration) {
+        let progress = lastProgress()
         abandoned.withLock { known in
-            if known.count == 0 || queues.progressAt > known.since { known.since = since }
+            if known.count == 0 || progress > known.since { known.since = since }
             known.count += 1
         }
         Task { [self] in
@@ -107,7 +126,7 @@ package final class LocalChannel: HolderChannel {
 
     private func requireProgress() throws(FabricError) {
         let (count, since) = abandoned.withLock { $0 }
-        if count > 0, queues.progressAt <= since, time.uptime - since >= answerPatience { throw hang(since: since) }
+        if count > 0, lastProgress() <= since, time.uptime - since >= answerPatience { throw hang(since: since) }
     }
 
     private func hang(since: Duration) -> FabricError {

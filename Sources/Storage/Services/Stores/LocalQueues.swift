@@ -14,7 +14,6 @@ package final class LocalQueues: HolderFabric {
     }
     private let mailboxes = Mutex<[MailboxID: Mailbox]>([:])
     private let requests = WorkQueue<Delivery>()
-    private let progress = Mutex(Duration.zero)
     let member: NodeID
     let time: any TimeSource
 
@@ -22,9 +21,6 @@ package final class LocalQueues: HolderFabric {
     package init(member: NodeID, time: any TimeSource) { (self.member, self.time) = (member, time) }
 
     // MARK: The owner's side
-
-    /// The uptime at which the store last got something done.
-    var progressAt: Duration { progress.withLock { $0 } }
 
     func open(_ mailbox: MailboxID, limits: [RateLimit]) {
         mailboxes.withLock { $0[mailbox] = $0[mailbox] ?? Mailbox(limits: limits) }
@@ -57,18 +53,14 @@ package final class LocalQueues: HolderFabric {
         return await take(from: queue, limit: limit, wait: wait).map(\.payload)
     }
 
-    /// Since when chunks have waited while the store got nothing done; nil if none wait.
-    func awaited(in mailbox: MailboxID) -> Duration? {
-        let filledAt = mailboxes.withLock { $0[mailbox]?.chunks.isEmpty == false ? $0[mailbox]?.filledAt : nil }
-        return filledAt.map { max($0, progressAt) }
+    /// Since when chunks have waited in it without a break; nil if none waits.
+    func filledAt(_ mailbox: MailboxID) -> Duration? {
+        mailboxes.withLock { $0[mailbox]?.chunks.isEmpty == false ? $0[mailbox]?.filledAt : nil }
     }
 
     func failure(of mailbox: MailboxID) -> FabricError? { mailboxes.withLock { $0[mailbox]?.failure } }
 
     // MARK: The holder's side
-
-    /// A call to the store has returned, so it does not hang.
-    package func noteProgress() { progress.withLock { $0 = time.uptime } }
 
     /// Ends the uploads that are under way. Later ones begin afresh.
     func failUploads(_ failure: FabricError) {
@@ -102,7 +94,6 @@ package final class LocalQueues: HolderFabric {
     }
 
     package func send(_ receipts: [UInt8], to postbox: Postbox) {
-        noteProgress()
         let queue = mailboxes.withLock { $0[postbox.mailbox]?.receipts }
         queue?.put(Delivery(payload: receipts, attempt: 1, token: ""))
     }
