@@ -199,7 +199,7 @@ extension SystemTests {
         }
 
         private func heads(of keys: OwnerKeys, _ asker: TestOwner) async throws -> [(NodeID, Bytes32)] {
-            let reader = asker.context.reading(with: keys, over: InMemoryOwnerCatalog())
+            let reader = asker.context.with(keys, over: InMemoryOwnerCatalog())
             let survey = HeadSurvey(reader)
             try await survey.askAll(expecting: [], others: .seconds(3))
             return survey.found.flatMap { found in found.nodes.map { ($0, found.record.mark.hash) } }

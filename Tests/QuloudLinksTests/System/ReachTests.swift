@@ -92,7 +92,8 @@ extension LinkSystemTests {
                 let owner = try TestOwner(on: node, quorum: 2)
                 let all = Set<NodeID>(holders.map(\.id))
                 holders[1].connection.setCut(true)
-                let found = try await Discovery(owner.context.withoutWaiting).holders(expecting: all)
+                let found = try await Discovery(owner.context.with(owner.context.policy.overLinks)).holders(
+                    expecting: all)
                 let heard = Set<NodeID>(found.map(\.node))
                 #expect(heard == all)
             }

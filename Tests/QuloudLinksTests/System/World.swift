@@ -128,7 +128,7 @@ struct TestOwner: Sendable {
     }
 
     func audit() async throws -> AuditResult {
-        try await Audit(context.withoutWaiting, tree: tree, observer: { _ in }).run(.all(on: nil))
+        try await Audit(context.with(context.policy.overLinks), tree: tree, observer: { _ in }).run(.all(on: nil))
     }
 
     /// One of the chunks that a holder has of this owner.

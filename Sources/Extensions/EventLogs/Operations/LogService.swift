@@ -48,7 +48,8 @@ package struct LogService: Sendable {
     /// Only a catalog head leads to the batches, and the upload that wrote it may have failed or still be under way.
     func requireHeadElsewhere() async throws {
         while let head = try await context.catalog.head(), try await context.catalog.headKeepers().isEmpty {
-            let copies = try await HeadKeeper(await context.makingDoWithStores()).spread(head)
+            let policy = await context.client.policyWithStores()
+            let copies = try await HeadKeeper(context.with(policy)).spread(head)
             if !copies.kept.isEmpty || !copies.stores.isEmpty { return }
             // Holders refuse a head that a newer one has overtaken.
             guard try await context.catalog.head() != head else {
@@ -74,7 +75,8 @@ package struct LogService: Sendable {
     package func keepLogs(only names: Set<LogName>? = nil, observer: @escaping Observer) async throws -> Int? {
         let logs = try requiredLogs()
         if names == nil, try await !LogKeeper(context, logs.spool, logs.rules).isDue() { return nil }
-        let keeper = LogKeeper(await context.forNewWork().makingDoWithStores(), logs.spool, logs.rules)
+        let policy = await context.client.policyWithStores()
+        let keeper = LogKeeper(context.with(policy), logs.spool, logs.rules)
         try await logs.sender.lock()
         defer { logs.sender.unlock() }
         // Beside a backup, however long that takes.

@@ -92,7 +92,8 @@ package struct JobExtension: NodeExtension {
             line: FabricLine(owner.context, as: owner.folders.host), attester: attester, sandbox: sandbox,
             openVault: { trust, secret in
                 let reading = try await ReadVault(
-                    owner.context.withoutWaiting, trust, secret: secret, over: equipment.openCatalog())
+                    owner.context.with(owner.context.policy.overLinks), trust, secret: secret,
+                    over: equipment.openCatalog())
                 return BrowsedVault(try await reading.find().snapshots.reversed(), in: reading.browser()).newest
             }, logger: owner.logger)
         let worker = Worker(equipment.keys.id, tools)

@@ -37,7 +37,7 @@ struct FabricLine: JobLine {
     let hasMissedBroker = Latest(false)
 
     init(_ context: OwnerContext, as name: String) {
-        (self.context, card) = (context.withoutWaiting, context.keys.contact.card(of: name).card)
+        (self.context, card) = (context.with(context.policy.overLinks), context.keys.contact.card(of: name).card)
     }
 
     var keys: ContactKeys { context.keys.contact }

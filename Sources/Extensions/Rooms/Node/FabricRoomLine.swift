@@ -15,7 +15,9 @@ struct FabricRoomLine: RoomLine {
     var isInBackground = false
 
     init(_ node: NodeServices, _ context: OwnerContext, as name: String) {
-        (self.node, self.context, card) = (node, context.withoutWaiting, context.keys.contact.card(of: name).card)
+        (self.node, self.context, card) = (
+            node, context.with(context.policy.overLinks), context.keys.contact.card(of: name).card
+        )
     }
 
     func members() async throws -> Set<NodeID> {

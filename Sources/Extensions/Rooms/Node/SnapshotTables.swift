@@ -76,7 +76,8 @@ struct SnapshotTables: TableFiles {
 
     func open(_ code: Blob) async throws -> Read {
         guard let code = ShareCode(SecretBytes(copying: code.bytes)) else { throw ShareError.unknown }
-        let share = try ReadShare(node.owner().context.withoutWaiting, code, over: await node.openCatalog())
+        let context = try node.owner().context
+        let share = try ReadShare(context.with(context.policy.overLinks), code, over: await node.openCatalog())
         let (snapshot, browser) = (try await share.find(), share.browser())
         guard let path = snapshot.roots.first else { throw ShareError.empty }
         return { try await browser.read(path, in: snapshot, at: Int64($0.offset), count: $0.count) }

@@ -11,7 +11,7 @@ package struct ReadShare: Sendable {
     ///   - context: of this node, which asks.
     ///   - scratch: a new catalog.
     package init(_ context: OwnerContext, _ code: ShareCode, over scratch: any OwnerCatalog) throws(CryptoError) {
-        (self.code, reader) = (code, context.reading(with: try code.keys(), over: scratch))
+        (self.code, reader) = (code, context.with(try code.keys(), over: scratch))
     }
 
     /// - Throws: `ShareError.unknown`, `HoldersSilent`; `ChunkUnavailable`, `SealError`, `WireError`.

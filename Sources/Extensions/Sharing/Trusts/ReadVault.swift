@@ -23,7 +23,7 @@ package struct ReadVault: Sendable {
     {
         // Keys that own nothing: what is read belongs to somebody else.
         let keys = try OwnerKeys(root: KDF.derive(from: secret, purpose: "reader"))
-        (self.trust, reader) = (trust, context.reading(with: keys, over: scratch))
+        (self.trust, reader) = (trust, context.with(keys, over: scratch))
         sealing = VaultPointer.sealing(trust.readerHead, secret)
         await reader.vaults.take(VaultKeys(trust.epoch, secret: secret))
     }

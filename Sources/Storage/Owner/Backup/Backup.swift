@@ -254,7 +254,7 @@ package struct Backup: Sendable {
             // What is taken for stored must stay so, also for whoever backs up without a node that runs.
             group.addTask {
                 do { return .renewed(try await RenewLeases(context).renewal()) } catch
-                    where context.isOnlyOfNetwork(error)
+                    where context.client.goesOnWithStores(after: error)
                 {
                     return .checked
                 }

@@ -10,6 +10,12 @@ extension OwnerContext {
     var bypassesBroker: Bool { client.bypassesBroker }
     var waitingForBroker: OwnerContext? { client.patientPolicy.map(with) }
 
+    package func uploading(onlyTo node: NodeID, over channel: any HolderChannel) -> OwnerContext {
+        var policy = policy
+        policy.exportDisk = (node, channel)
+        return with(policy)
+    }
+
     package func reconfigured(_ settings: OwnerSettings) -> OwnerContext { with(settings) }
     func reachesOthersWithoutBroker() async -> Bool { await client.reachesOthersWithoutBroker() }
     func isOutOfReach(_ error: any Error, askedAt start: Duration) -> Bool { error.isOutOfReach }

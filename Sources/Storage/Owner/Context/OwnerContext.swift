@@ -99,6 +99,7 @@ package final class OwnerContext: Sendable {
         stores = scratch == nil ? other.stores : OwnStores(other.destinations)
         client = DestinationClient(
             other.client.network, settings, policy: policy ?? other.policy, stores: stores, time: other.time)
+        // The limit on uploads is meant for the line, which an export does not use for them.
         limits =
             client.policy.exportDisk == nil
             ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
@@ -155,25 +156,13 @@ package final class OwnerContext: Sendable {
         OwnerContext(self, settings, policy: policy)
     }
 
-    /// For an export: the limit on uploads is meant for the line, which `channel` does not use for them.
-    package func uploading(onlyTo node: NodeID, over channel: any HolderChannel) -> OwnerContext {
-        var policy = policy
-        policy.exportDisk = (node, channel)
-        return OwnerContext(self, settings, policy: policy)
-    }
-
     package var isExporting: Bool { policy.exportDisk != nil }
 
     func mayUpload(to node: NodeID) -> Bool { policy.exportDisk.map { $0.node == node } ?? true }
 
     /// The same with other keys.
-    func under(_ keys: OwnerKeys) -> OwnerContext { OwnerContext(self, settings, keys: keys) }
-
-    /// For what somebody else shares.
-    /// - Parameters:
-    ///   - keys: of the share.
-    ///   - scratch: a new catalog.
-    package func reading(with keys: OwnerKeys, over scratch: any OwnerCatalog) -> OwnerContext {
+    /// - Parameter scratch: a new catalog, for reading what somebody else shares.
+    package func with(_ keys: OwnerKeys, over scratch: (any OwnerCatalog)? = nil) -> OwnerContext {
         OwnerContext(self, settings, keys: keys, over: scratch)
     }
 

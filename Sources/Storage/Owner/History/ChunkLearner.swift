@@ -186,14 +186,10 @@ actor ChunkLearner {
         guard context.settings.hasBroker else { return [] }
         var taken: [AcceptedReplica] = []
         for (node, mine) in Dictionary(grouping: receipts, by: \.receipt.node).sorted(by: { $0.key < $1.key }) {
-            do {
-                let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
-                let answers = try await NodeRequests(context).renew(chunks, at: node)
-                taken += zip(mine, answers).compactMap { signed, answer in
-                    answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, Reception(context)) }
-                }
-            } catch let error as FabricError where !error.isOfBroker {
-                try Task.checkCancellation()
+            let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
+            let answers = try await unlessHolderFails { try await NodeRequests(context).renew(chunks, at: node) }
+            taken += zip(mine, answers ?? []).compactMap { signed, answer in
+                answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, Reception(context)) }
             }
         }
         return taken

@@ -34,12 +34,10 @@ struct HolderRenewal: Sendable {
             of: Neighbours.anchors(among: replicas.count).map { replicas[$0].chunk })
         guard !anchors.isEmpty else { return replicas }
         let action = Neighbours.Action.renew(lease: context.settings.lease, guardFor: context.settings.guardFor)
-        let standings: [ChunkID: Standing]
-        do {
-            standings = try await NodeRequests(context).neighbours(
-                action, replicas.map(\.chunk), beside: anchors, at: node)
-        } catch let error as FabricError where error.kind != .unreachable {
-            try Task.checkCancellation()
+        let standings = try await unlessHolderFails { [context, node] in
+            try await NodeRequests(context).neighbours(action, replicas.map(\.chunk), beside: anchors, at: node)
+        }
+        guard let standings else {
             // It may have gone back to an older release, or its line may be too slow for so long a request.
             hasPacks = false
             return replicas

@@ -80,13 +80,8 @@ package struct RenewLeases: Sendable {
         let replicas = try await context.counting(replicas)
         let known = try await context.handles(of: replicas.map(\.chunk))
         guard !known.isEmpty, known.count == replicas.count else { return 0 }
-        let answers: [StandingAnswer]
-        do {
-            answers = try await NodeRequests(context).renew(known, at: node)
-        } catch let error as FabricError where error.kind != .unreachable {
-            try Task.checkCancellation()
-            return nil
-        }
+        let answers = try await unlessHolderFails { try await NodeRequests(context).renew(known, at: node) }
+        guard let answers else { return nil }
         let now = context.time.now
         try await context.catalog.apply(
             zip(replicas, answers).map { replica, answer in

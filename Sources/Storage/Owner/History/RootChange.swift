@@ -10,7 +10,7 @@ package struct RootChange: Sendable {
 
     package init(_ context: OwnerContext, to keys: OwnerKeys) {
         former = context
-        next = context.under(keys)
+        next = context.with(keys)
     }
 
     /// The catalog belongs to the new keys when it returns, and to the old ones when it throws.

@@ -92,7 +92,7 @@ package struct RollCall: Sendable {
         roll.present.subtract(roll.unusable)
         context.note(found.filter { !roll.unusable.contains($0.node) }, askedAt: askedAt)
         try await note(answered: roll.present)
-        guard context.client.partialBroadcasts == partial || !context.bypassesBroker else {
+        guard context.client.partialBroadcasts == partial || !context.client.bypassesBroker else {
             roll.unasked = holding.subtracting(roll.present)
             destinations.firstCheck.fulfil(.success(()))
             return roll

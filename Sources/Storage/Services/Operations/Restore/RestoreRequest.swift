@@ -70,7 +70,7 @@ package struct RestoreRequest: Operation {
     /// Members take some seconds to reconnect to a broker that has just started, as it has after a recovery.
     func awaitHolders(of owner: OwnerService, emit: @escaping Emit) async throws {
         guard owner.context.stores.attached.isEmpty, !owner.context.settings.isAlone else { return }
-        let context = owner.context.withoutWaiting
+        let context = owner.context.with(owner.context.policy.restoring)
         let holders = Set(try await context.catalog.nextAudits().keys)
         func online() async throws -> Set<NodeID> {
             holders.intersection(try await Discovery(context).holders(expecting: holders).map(\.node))
