@@ -54,7 +54,7 @@ func unlessOutOfReach<Value: Sendable>(_ request: @Sendable () async throws -> V
 }
 
 /// What `request` returns; nil if its holder fails it. A failure of the broker is thrown: it says nothing about the holder.
-func unlessHolderFails<Value: Sendable>(_ request: () async throws -> Value) async throws -> Value? {
+func unlessHolderFails<Value: Sendable>(_ request: @Sendable () async throws -> Value) async throws -> Value? {
     do { return try await request() } catch let error as FabricError where !error.isOfBroker {
         try Task.checkCancellation()
         return nil

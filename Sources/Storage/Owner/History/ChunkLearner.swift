@@ -187,7 +187,9 @@ actor ChunkLearner {
         var taken: [AcceptedReplica] = []
         for (node, mine) in Dictionary(grouping: receipts, by: \.receipt.node).sorted(by: { $0.key < $1.key }) {
             let chunks = try await context.handles(of: mine.map(\.receipt.chunk))
-            let answers = try await unlessHolderFails { try await NodeRequests(context).renew(chunks, at: node) }
+            let answers = try await unlessHolderFails { [context] in
+                try await NodeRequests(context).renew(chunks, at: node)
+            }
             taken += zip(mine, answers ?? []).compactMap { signed, answer in
                 answer.standing.map { AcceptedReplica(signed, lease: $0.endsAt, Reception(context)) }
             }
