@@ -111,7 +111,8 @@ import Testing
             home.settings.memoryMax = 4 << 20
             home.tree.write("/home/film", testBytes(4_000_000))
             let disks = try await Disks(["usb"], of: home)
-            disks.places["usb"]?.blobs.beforeCommit.set { [time = home.time] in try? await time.sleep(for: .seconds(20)) }
+            disks.places["usb"]?.blobs.beforeCommit.set { [time = home.time] in try? await time.sleep(for: .seconds(20))
+            }
             let start = home.time.uptime
             let usb = try store("usb", in: try await home.backUp().stores)
             #expect(home.time.uptime - start > .seconds(60))
