@@ -67,7 +67,9 @@ package struct FillStores: Sendable {
         // Other work may change the rest of the stretch between two slices.
         while hasYielded {
             hasYielded = false
-            for chunk in try await lacking(numbers, at: store) where !missed.contains(chunk.id) {
+            let page = try await lacking(numbers, at: store).filter { !missed.contains($0.id) }
+            await supply.expect(page)
+            for chunk in page {
                 try Task.checkCancellation()
                 guard let sealed = try await supply.forStore(chunk) else {
                     missed.insert(chunk.id)

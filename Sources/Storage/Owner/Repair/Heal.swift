@@ -35,10 +35,12 @@ package struct Heal: Sendable {
     private let turn: Turn
     private let slices: Slices
     private let observer: Observer
+    private let history: HistoryGuard
 
     package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
         slices = Slices(context, turn: turn)
-        self.context = context.forNewWork()
+        self.context = context
+        history = HistoryGuard(context)
         self.tree = tree
         self.turn = turn
         self.observer = observer
@@ -158,7 +160,8 @@ package struct Heal: Sendable {
 
     private func pass(_ need: RepairPass.Need, besides leaving: Set<NodeID>) async throws -> HealResult {
         try await RepairPass(
-            context: context, tree: tree, slices: slices, observer: observer, need: need, leaving: leaving
+            context: context, tree: tree, slices: slices, observer: observer, history: history, need: need,
+            leaving: leaving
         ).run()
     }
 }

@@ -32,6 +32,8 @@ struct RepairPass: Sendable {
     let tree: any SourceTree
     let slices: Slices
     let observer: Observer
+    /// Shared by the passes of a repair, so that a silent holder is waited for only once.
+    let history: HistoryGuard
     let need: Need
     /// Nodes whose copies are to have a place elsewhere.
     let leaving: Set<NodeID>
@@ -44,7 +46,7 @@ struct RepairPass: Sendable {
             progress.update { $0.replicasPlaced += count }
         }
         let holders = try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await HistoryGuard(context).check() }
+            group.addTask { try await history.check() }
             let here = try await Discovery(context).takers()
             try await group.waitForAll()
             // Whose clock is off takes nothing.
@@ -62,13 +64,14 @@ struct RepairPass: Sendable {
     private func feed(
         _ upload: UploadRun, for holders: Set<NodeID>, _ progress: ProgressMeter<HealProgress>
     ) async throws -> HealResult {
-        var supply = ChunkSupply(context, tree: tree, observer: observer)
+        let supply = ChunkSupply(context, tree: tree, observer: observer)
         var unlisted = UnlistedCopies(context, supply.resealer)
         var result = HealResult()
         var position: ChunkID?
         var left = need.bytes
         while left > 0, case let page = try await need.page(after: position, of: context.catalog), !page.isEmpty {
             if case .belowQuorum(isLast: false) = need { try await unlisted.learn(page) }
+            await supply.expect(page)
             let replicas = try await context.catalog.replicas(of: page.map(\.id))
             for chunk in page where left > 0 {
                 position = chunk.id
@@ -92,7 +95,7 @@ struct RepairPass: Sendable {
                 if try await upload.yields(by: slices) { break }
             }
         }
-        result.fetchedBytes = supply.fetchedBytes
+        result.fetchedBytes = await supply.fetchedBytes
         return result
     }
 
