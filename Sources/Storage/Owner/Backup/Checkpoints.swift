@@ -47,7 +47,7 @@ actor Checkpoints {
 
     /// An import has its source still, and an export ends on a disk that holders' heads know nothing of.
     static func areMade(for task: BackupTask, in context: OwnerContext) -> Bool {
-        task.isRereadable && task.importedFrom == nil && !context.isExporting
+        task.isRereadable && task.importedFrom == nil && context.policy.exportDisk == nil
     }
 
     /// - Parameter annex: of the entries before `place`.

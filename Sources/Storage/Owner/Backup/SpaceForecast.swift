@@ -27,7 +27,7 @@ final class SpaceForecast: Sendable {
         // Measured against what is left, so what was uploaded already must not count again.
         let total = max(progress.countedBytes - progress.countedHoleBytes, progress.bytes)
         let ahead = total - max(storedBytes, progress.securedBytes)
-        if let note = context.attendance.space.warning(adding: ahead, with: context.settings),
+        if let note = context.destinations.table.spaceWarning(adding: ahead, with: context.settings),
             !hasWarned.exchange(true, ordering: .relaxed)
         {
             observer(.note(note))

@@ -10,7 +10,7 @@ package struct FillStores: Sendable {
     private static let stretch = 1024
 
     package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
-        self.context = context.forNewWork()
+        self.context = context
         self.tree = tree
         self.observer = observer
         slices = Slices(context, turn: turn)

@@ -38,7 +38,8 @@ struct LeavingCopies: Sendable {
                 gone += free.count
                 left += copies.count - free.count
             }
-            if left == before, notice.isWhole, context.attendance.isFirstSweep(of: node) {
+            if left == before, notice.isWhole, !context.destinations[node].wasSwept {
+                context.destinations.apply(.swept, to: node)
                 _ = try await context.releaseLock.releasing(context.time) { try await sweep(node) }
             }
             // It lets go of what it would have guarded.

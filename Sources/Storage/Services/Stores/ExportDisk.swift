@@ -15,11 +15,12 @@ package struct ExportDisk: Sendable {
     package func filling<Value: Sendable>(
         from owner: OwnerContext, _ work: (OwnerContext) async throws -> Value
     ) async throws -> Value {
-        let channel = LocalChannel(to: AnswerQuestions(holder), over: queues)
+        var policy = owner.policy
+        policy.exportDisk = (holder.keys.id, LocalChannel(to: AnswerQuestions(holder), over: queues))
         return try await withThrowingTaskGroup(of: Void.self) { [holder] group in
             group.addTask { await AcceptChunks(holder).run() }
             defer { group.cancelAll() }
-            return try await work(owner.uploading(onlyTo: holder.keys.id, over: channel))
+            return try await work(owner.with(policy))
         }
     }
 

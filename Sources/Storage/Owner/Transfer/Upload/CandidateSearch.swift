@@ -9,8 +9,6 @@ actor CandidateSearch {
     private let least: Int
     /// If all holders are full, the run may still be small enough for them.
     private let triesFull: Bool
-    /// Of the last look, from holders without room.
-    private var full: [Announcement] = []
     /// All answers to the last look.
     private var answered: [Announcement] = []
     /// A quorum of holders with room is here, and: all are that answer in time.
@@ -29,6 +27,8 @@ actor CandidateSearch {
 
     /// Holders with room, best first.
     var found: [Candidates.Holder] { candidates.withRoom }
+    /// Those that would be candidates if they had room.
+    private var full: [Announcement] { eligible(answered).filter { !$0.takesChunks && $0.notice == nil } }
     /// Holders that announced themselves, whether they have room or not.
     var holders: Int { candidates.holders.count }
 
@@ -48,8 +48,8 @@ actor CandidateSearch {
     func all(for orders: [(wanted: Int, excluded: Set<NodeID>)]) async throws -> [Candidates.Holder] {
         try await everyone.value()
         let unmet = orders.filter { order in found.count { !order.excluded.contains($0.node) } < order.wanted }
-        let space = context.attendance.space.holders
-        let unfit = unmet.flatMap(\.excluded) + found.map(\.node).filter { space[$0]?.isFull == true }
+        let unfit =
+            unmet.flatMap(\.excluded) + found.map(\.node).filter { context.destinations[$0].writability.value == .full }
         if !doubted.isSuperset(of: unfit) {
             doubted.formUnion(unfit)
             if try await context.holderGroup().isLarge { try await look(within: nil) }
@@ -66,7 +66,7 @@ actor CandidateSearch {
             let records = try await context.records()
             candidates.avoided = Set(records.filter { RecordRule.complaint(about: $0.value) != nil }.keys)
             try await look(within: nil)
-            while answered.count < least, context.attendance.expectsReconnects(at: context.time.uptime) {
+            while answered.count < least, context.time.uptime < context.destinations.table.reconnectsUntil {
                 try await context.time.sleep(for: .milliseconds(500))
                 try await look(within: nil)
             }
@@ -152,7 +152,8 @@ actor CandidateSearch {
     /// Looks for holders to stand in for those that were removed from the fabric during the run.
     /// - Returns: the nodes that are no longer candidates. While there is no other they stay, so that chunks wait for one.
     func replaceRetired() async throws -> Set<NodeID> {
-        let retired = context.attendance.retired.intersection(candidates.holders.map(\.node)).subtracting(irreplaceable)
+        let retired = Set(candidates.holders.map(\.node).filter { context.destinations[$0].isRemoved }).subtracting(
+            irreplaceable)
         guard !retired.isEmpty else { return [] }
         var others: Int { found.count { !retired.contains($0.node) } }
         if others < target.settings.places { patience = .zero }
@@ -161,7 +162,7 @@ actor CandidateSearch {
             irreplaceable.formUnion(retired)
             return []
         }
-        let gone = retired.intersection(context.attendance.retired)
+        let gone = retired.filter { context.destinations[$0].isRemoved }
         candidates.remove(gone)
         return gone
     }
@@ -175,10 +176,15 @@ actor CandidateSearch {
         return gone
     }
 
+    /// A holder whose clock is off would take no ticket, or grant leases by a time of its own.
+    private func eligible(_ answers: [Announcement]) -> [Announcement] {
+        let off = context.clock.off
+        return answers.filter { off[$0.node] == nil && target.admits($0.node) }
+    }
+
     /// A quorum has answered. The word of it may come late, when all are known.
     private func begin(with first: [Announcement]) {
-        let off = context.clock.off
-        candidates.meet(first.filter { off[$0.node] == nil && target.admits($0.node) })
+        candidates.meet(eligible(first))
         // Chunks get as many copies as there are candidates when they set out.
         if found.count >= target.settings.places { enough.fulfil(.success(())) }
     }
@@ -186,7 +192,6 @@ actor CandidateSearch {
     private func look(at store: NodeID) async throws {
         answered = [try await Discovery(context).ask(store, missedAfter: nil)]
         candidates.update(with: answered)
-        full = answered.filter { !$0.takesChunks }
     }
 
     private func look(within patience: Duration?) async throws {
@@ -202,16 +207,13 @@ actor CandidateSearch {
             await self.begin(with: first)
         }
         try context.clock.check()
-        context.attendance.reinstate(Set(answers.map(\.node)), askedAt: askedAt)
-        // They would take no ticket, or grant leases by a time of their own.
-        let off = context.clock.off
         answered = answers
+        let off = context.clock.off
         let all = answers.filter { off[$0.node] == nil }
-        let permitted = all.filter { target.admits($0.node) }
+        let permitted = eligible(answers)
+        context.note(all, askedAt: askedAt)
         try await Greeting(context).greet(permitted)
         candidates.update(with: permitted, needed: target.settings.places)
-        full = permitted.filter { !$0.takesChunks && $0.notice == nil }
-        context.attendance.space.note(permitted, askedAt: askedAt)
         let seen = all.filter(\.takesChunks).map { $0.known(at: context.time.now) }
         if !seen.isEmpty { try await context.catalog.saw(seen) }
         // Whoever is given chunks now must not be given up for a silence that is over.

@@ -2,6 +2,25 @@ import QuloudCore
 
 /// How fast the target is, and whether it advances at all.
 extension Placer {
+    func uploadPace(of node: NodeID) -> LinkPace { context.destinations[node].paces.upload }
+
+    func beginPassage(of flight: Flight, to node: NodeID) {
+        guard flight.passages[node] == nil else { return }
+        let (size, now) = (flight.order.sealed.count, context.time.uptime)
+        flight.passages[node] = context.destinations.measure(node) { $0.upload.begin(size, now: now) }
+    }
+
+    /// For a wait that says nothing of the node's line, as when the chunk was not there to be fetched.
+    func forgetPassage(of flight: Flight, to node: NodeID) {
+        guard let passage = flight.passages.removeValue(forKey: node) else { return }
+        context.destinations.measure(node) { $0.upload.forget(passage) }
+    }
+
+    func forgetPassages(of id: ChunkID) {
+        guard let flight = flights[id] else { return }
+        for node in flight.passages.keys { forgetPassage(of: flight, to: node) }
+    }
+
     /// Fits the window to the pace at which a settled chunk went through.
     func measure(_ flight: Flight) {
         guard !flight.placement.holders.isEmpty else { return pace.forget(flight.passage) }
@@ -29,7 +48,7 @@ extension Placer {
     /// The next run gives these nodes twice the time, so a very slow line still gets through.
     func noteTooSlow() {
         for node in lastAsked where target.usesLine {
-            context.paces.taking.giveUp(context.paces.taking.begin(0, at: node, now: context.time.uptime), at: node)
+            context.destinations.measure(node) { $0.upload.giveUp($0.upload.begin(0, now: .zero)) }
         }
     }
 
@@ -43,8 +62,9 @@ extension Placer {
     }
 
     private var lineAllowance: Duration {
-        let taking = context.paces.taking
-        let each = lastAsked.map { taking.allowance(for: taking.isKnown($0) ? 0 : pace.underWay, at: $0) }
+        // A store that says why it waits is not merely behind a slow line.
+        if target.store?.status.answersPromptly == false { return .zero }
+        let each = lastAsked.map(uploadPace).map { $0.allowance(for: $0.speed == nil ? pace.underWay : 0) }
         return each.max() ?? LinkPace().allowance(for: pace.underWay)
     }
 }

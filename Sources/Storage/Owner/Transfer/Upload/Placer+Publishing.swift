@@ -7,7 +7,8 @@ extension Placer {
     var instalmentBytes: Int {
         // A short run would otherwise end with a long wait for its last instalment.
         let most = min(target.settings.placement.instalmentBytes, max(2 << 20, packedBytes / 4))
-        return context.paces.taking.width(at: lastAsked, within: min(512 << 10, most)...most)
+        let range = min(512 << 10, most)...most
+        return lastAsked.map { uploadPace(of: $0).width(within: range) }.min() ?? LinkPace().width(within: range)
     }
 
     /// Closes the instalment if it is full, or if its time is up.
@@ -89,10 +90,7 @@ extension Placer {
             case .giveUp: given.append(id)
             case .openCall(let slots): calls += slots.map { flight.call(to: .lane($0), slot: $0) }
             case .direct(let nodes):
-                for node in nodes where flight.passages[node] == nil {
-                    flight.passages[node] = context.paces.taking.begin(
-                        flight.order.sealed.count, at: node, now: context.time.uptime)
-                }
+                for node in nodes { beginPassage(of: flight, to: node) }
                 calls += nodes.enumerated().map { flight.call(to: .node($1), slot: $0 % Limits.lanes) }
             }
         }

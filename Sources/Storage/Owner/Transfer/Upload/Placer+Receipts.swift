@@ -56,7 +56,7 @@ extension Placer {
         }
         let now = context.time.uptime
         if let passage = flight.passages.removeValue(forKey: receipt.node) {
-            context.paces.taking.end(passage, at: receipt.node, now: now)
+            context.destinations.measure(receipt.node) { $0.upload.end(passage, now: now) }
         }
         let step = flight.placement.accept(receipt.node, slot: receipt.slot, now: now)
         // Only what brings the run forward: a node that vouches again and again must not keep it from giving up.

@@ -14,11 +14,8 @@ extension Placer {
         let outstanding = outstanding()
         for id in refusal.chunks {
             guard let flight = flights[id], flight.placement.refuse(refusal.node) else { continue }
-            refusing.insert(refusal.node)
-            context.attendance.space.noteRefusal(by: refusal.node, at: context.time.uptime)
-            if let passage = flight.passages.removeValue(forKey: refusal.node) {
-                context.paces.taking.forget(passage, at: refusal.node)
-            }
+            context.destinations.apply(.full(nil), to: refusal.node)
+            forgetPassage(of: flight, to: refusal.node)
             let others = usable(candidates, for: flight.order, outstanding: outstanding)
             let step = flight.placement.replaceRefusers(from: isOutOfSpace ? [] : others, now: context.time.uptime)
             steps.append((id, step))
@@ -34,7 +31,7 @@ extension Placer {
         else {
             return isOutOfSpace
         }
-        refusing.formUnion(candidates.map(\.node))
+        context.destinations.apply(.full(nil), to: candidates.map(\.node))
         return true
     }
 

@@ -30,11 +30,7 @@ extension Placer {
     /// A removed or vanished holder will not answer, so its tickets count as refused and other holders are asked at once.
     private func withdrawTickets(from nodes: Set<NodeID>) {
         for node in nodes {
-            for flight in flights.values where flight.placement.refuse(node) {
-                if let passage = flight.passages.removeValue(forKey: node) {
-                    context.paces.taking.forget(passage, at: node)
-                }
-            }
+            for flight in flights.values where flight.placement.refuse(node) { forgetPassage(of: flight, to: node) }
         }
     }
 
@@ -55,10 +51,10 @@ extension Placer {
     /// Nodes are known to be slow from what they took before. Those that nothing is known of are given no more time before
     /// others are asked, but enough to take this chunk before it is left.
     func allowance(_ flight: Flight) -> ChunkPlacement.Allowance {
-        let (size, taking) = (flight.order.sealed.count, context.paces.taking)
-        let nodes = flight.placement.asked
-        let known = nodes.filter { taking.isKnown($0) }.map { taking.allowance(for: size, at: $0) }.max() ?? .zero
-        let all = nodes.map { taking.allowance(for: size, at: $0) }.max() ?? LinkPace().allowance(for: size)
+        let size = flight.order.sealed.count
+        let paces = flight.placement.asked.map(uploadPace)
+        let known = paces.filter { $0.speed != nil }.map { $0.allowance(for: size) }.max() ?? .zero
+        let all = paces.map { $0.allowance(for: size) }.max() ?? LinkPace().allowance(for: size)
         return ChunkPlacement.Allowance(asking: known, leaving: awaitsReturn(flight) ? .seconds(86_400) : all)
     }
 
@@ -84,12 +80,6 @@ extension Placer {
             (ready, bytes) = ([], 0)
         }
         try await perform(ready)
-    }
-
-    /// What nodes were asked to take was not there: that it took long says nothing of their links.
-    func forgetPassages(of id: ChunkID) {
-        for (node, passage) in flights[id]?.passages ?? [:] { context.paces.taking.forget(passage, at: node) }
-        flights[id]?.passages = [:]
     }
 
     /// Takes chunks out of the air, complete or not.

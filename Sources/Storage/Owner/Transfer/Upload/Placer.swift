@@ -88,8 +88,12 @@ actor Placer {
     var incomplete: [ChunkID: Incomplete] = [:]
     var surplus: [NodeID: [ChunkID]] = [:]
     var summary = PlacementSummary()
-    /// Holders that had no space for a chunk of this run.
-    var refusing: Set<NodeID> = []
+    /// The uptime at which the run began.
+    private let start: Duration
+    /// Holders that have had no space for a chunk since then.
+    var refusing: Set<NodeID> {
+        context.destinations.nodes { $0.refusedAt.map { $0 >= start } == true }.filter(target.admits)
+    }
     let needsAll: Bool
     var isOutOfSpace: Bool { needsAll && summary.failed > 0 && !refusing.isEmpty }
     /// What the target has carried in this run.
@@ -117,6 +121,7 @@ actor Placer {
         self.confirmed = confirmed
         self.concluded = concluded
         self.memoryMax = memoryMax
+        start = context.time.uptime
         needsAll = purpose != .repair
         search = CandidateSearch(context, in: target, for: purpose)
         window = Latest(memoryMax)

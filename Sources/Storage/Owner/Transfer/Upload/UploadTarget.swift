@@ -15,11 +15,12 @@ struct UploadTarget: Sendable {
     /// During an export, its disk is the only peer that takes data.
     init(peersOf context: OwnerContext) {
         store = nil
-        local = context.policy.exportDisk?.channel
+        let disk = context.policy.exportDisk
+        local = disk?.channel
         links = context.links
         settings = context.settings
-        limits = [context.settings.up, context.limits.up].compactMap(\.self)
-        admits = context.mayUpload
+        limits = disk == nil ? [context.settings.up, context.limits.up].compactMap(\.self) : []
+        admits = { node in disk.map { $0.node == node } ?? context.destinations[node].kind.isPeer }
     }
 
     /// Nil if the store takes no data now.
