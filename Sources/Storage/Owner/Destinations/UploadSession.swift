@@ -99,12 +99,11 @@ package final class UploadSession: Sendable {
     private func offer(_ offers: [Offer], to strangers: Strangers) async -> Set<ChunkID> {
         guard let channel = strangers.account else { return [] }
         account.set(channel)
-        var lost: Set<ChunkID> = []
-        await strangers.attempt { () throws(FabricError) in
+        let lost = await strangers.attempt { () throws(FabricError) in
             try await channel.open(mailbox, limits: limits)
-            for offer in offers { lost.formUnion(try await channel.offer([offer], in: mailbox)) }
+            return try await channel.offer(offers, in: mailbox)
         }
-        return lost
+        return lost ?? []
     }
 
     private func patiently<Value: Sendable>(_ work: @Sendable () async throws(FabricError) -> Value)
