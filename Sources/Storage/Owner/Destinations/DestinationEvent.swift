@@ -53,7 +53,7 @@ package enum DestinationEvent: Sendable {
     /// It may have been replaced by another version, so the next announcement calls for a greeting.
     case greetingOutdated
     /// It said whether its store works.
-    case reportedStore(isUsable: Bool)
+    case reportedStore(StoreState)
     /// It answered a liveness check or a challenge, or a look at an own store found it working. For peers, only
     /// `RollCall` applies this and `missedCheck`, and it tells the catalog too.
     case passedCheck(isChallenge: Bool)

@@ -47,7 +47,7 @@ extension DestinationRecord {
                 version: version, at: askedAt, misses: isAnswered ? 0 : (greeting?.misses ?? 0) + 1)
             mayHaveRestarted = true
         case .greetingOutdated: greeting = nil
-        case .reportedStore(let isUsable): isStoreUnusable = !isUsable
+        case .reportedStore(let state): reportedStore = state
         case .passedCheck(let isChallenge):
             missedAt = nil
             if isChallenge { hasVanished = false }
@@ -69,7 +69,7 @@ extension DestinationRecord {
         label = saved.node.label
         hasSavedSilence = saved.silence.missedAt != nil
         isIncompatible = saved.isIncompatible
-        isStoreUnusable = saved.profile?.store.condition == .unusable
+        reportedStore = saved.profile?.store ?? StoreState()
     }
 
     /// False for an own store that is not open. The outcome of a request that was still under way must not change that.

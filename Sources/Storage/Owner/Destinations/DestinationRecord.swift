@@ -23,8 +23,8 @@ package struct DestinationRecord: Sendable, Equatable {
 
     /// The uptime at which it last missed a check in this process; nil once it has passed one.
     package internal(set) var missedAt: Duration?
-    /// It answers, but its store does not work.
-    package internal(set) var isStoreUnusable = false
+    /// What a peer said last about its store.
+    package internal(set) var reportedStore = StoreState()
     /// It speaks another protocol.
     package internal(set) var isIncompatible = false
     /// The catalog has a silence of it that no answer has ended.
@@ -75,6 +75,8 @@ package struct DestinationRecord: Sendable, Equatable {
     package init() {}
 
     package var isRemoved: Bool { removedAt != nil }
+    /// A peer answers, but its store does not work.
+    package var isStoreUnusable: Bool { reportedStore.condition == .unusable }
 
     package var state: DestinationState {
         if content.value == .emptied { return .emptied }
@@ -85,9 +87,10 @@ package struct DestinationRecord: Sendable, Equatable {
         case .unresponsive: return .unresponsive
         case .unchecked, .reachable, .opening, .busy: break
         }
-        if isStoreUnusable { return .unresponsive }
+        if isStoreUnusable { return reportedStore.fault == .missingFiles ? .emptied : .unresponsive }
         if hasSavedSilence { return .away }
         if reachability.value == .opening || reachability.value == .busy { return .busy }
+        if reportedStore.condition == .readOnly { return .readOnly }
         return switch writability.value {
         case .writable: .ready
         case .full: .full
@@ -96,7 +99,7 @@ package struct DestinationRecord: Sendable, Equatable {
     }
 
     /// Why it is in its state, and what to do; nil if nothing is known beyond the state.
-    package var cause: Failure? { decisive.cause }
+    package var cause: Failure? { decisive.cause ?? reportedStore.fault.map { Failure(.failed, $0.text) } }
     package var since: Timestamp? { decisive.since?.timestamp }
 
     private var decisive: (cause: Failure?, since: DestinationTime?) {

@@ -15,9 +15,10 @@ struct StoreCheck: Sendable {
         let known = try await context.profiles()
         let answers = await Greeting(context).ask(nodes.filter { known[$0]?.has(.storeState) == true }.sorted())
         try await record(answers.filter { $0.value.worksWith(.own) }, audited: audited)
-        let unusable = nodes.filter { (answers[$0] ?? known[$0])?.store.condition == .unusable }
-        for node in nodes { context.destinations.apply(.reportedStore(isUsable: !unusable.contains(node)), to: node) }
-        return unusable
+        for node in nodes {
+            context.destinations.apply(.reportedStore((answers[node] ?? known[node])?.store ?? StoreState()), to: node)
+        }
+        return nodes.filter { context.destinations[$0].isStoreUnusable }
     }
 
     /// Every profile is recorded here, so that no report of a loss goes unnoticed.

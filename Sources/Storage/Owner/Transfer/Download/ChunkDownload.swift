@@ -196,10 +196,13 @@ struct ChunkDownload<Value: Sendable> {
         let silent = known.filter { failures[$0] == nil && (isCounting($0) || !destinations[$0].kind.isPeer) }
         let nodes = Set(failures.keys).union(silent).subtracting(closed.map(\.id)).sorted()
         let attempts = nodes.map { node in
-            let (record, store) = (destinations[node], context.stores[node]?.store)
+            let (record, failure) = (destinations[node], failures[node] ?? "does not respond")
+            guard let store = context.stores[node]?.store else {
+                let fault = busy.contains(node) ? record.reportedStore.fault.map { " (\($0.text))" } : nil
+                return "\(node.short): \(failure)\(fault ?? "")"
+            }
             // A store that is at fault says why; its holder only says that it cannot read.
-            let cause = store == nil || record.answersPromptly ? nil : record.cause?.message
-            return "\(store?.name ?? node.short): \(cause ?? failures[node] ?? "does not respond")"
+            return "\(store.name): \((record.answersPromptly ? nil : record.cause?.message) ?? failure)"
         }
         let hints = (nodes + closed.map(\.id)).map { destinations[$0] }.filter { !$0.answersPromptly }.compactMap(
             \.cause?.hint)

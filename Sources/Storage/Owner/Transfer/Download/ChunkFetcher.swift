@@ -10,7 +10,7 @@ package struct ChunkFetcher: Sendable {
     let start: Duration
 
     package init(_ context: OwnerContext) {
-        (self.context, start) = (context.with(context.policy.overLinks), context.time.uptime)
+        (self.context, start) = (context.with(context.policy.restoring), context.time.uptime)
     }
 
     /// The plaintext of a chunk.
