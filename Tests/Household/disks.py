@@ -1,9 +1,12 @@
 """Removable disks: images on loop devices, which move between machines."""
 
 import fcntl
+import os
 import shutil
+import signal
 import struct
 import subprocess
+from contextlib import contextmanager
 from pathlib import Path
 
 from story import Skipped, eventually, transcript
@@ -66,6 +69,22 @@ class Disk:
             struct.pack_into("Q", status, SIZE_LIMIT_AT, 512)
             fcntl.ioctl(device, LOOP_SET_STATUS64, status)
         transcript(f"{self.image.stem} is pulled out")
+
+    @contextmanager
+    def hung(self):
+        """A FUSE driver is stopped, so that every call blocks. Another file system is frozen, which blocks writes."""
+        if self.kind in ("exfat", "ntfs"):
+            driver = int(run("pgrep", "--full", f" {self.device} {self.point}"))
+            stop, resume = (lambda: os.kill(driver, signal.SIGSTOP)), (lambda: os.kill(driver, signal.SIGCONT))
+        else:
+            stop, resume = (lambda: run("fsfreeze", "--freeze", self.path)), (lambda: run("fsfreeze", "--unfreeze", self.path))
+        stop()
+        transcript(f"{self.image.stem} hangs")
+        try:
+            yield
+        finally:
+            resume()
+            transcript(f"{self.image.stem} responds again")
 
     @property
     def path(self):

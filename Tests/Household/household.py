@@ -55,6 +55,7 @@ import rooms
 import routers
 import service
 import sources
+import store_states
 import strangers
 import tables
 import tour
@@ -70,6 +71,7 @@ from story import PATIENCE, Skipped, transcript
 STORIES = {
     "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
+    "store-states": store_states.story,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,
@@ -94,7 +96,7 @@ ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.b
 # One story for each feature.
 SHORT_FORM = [
     "lifetime", "outsiders",
-    "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
+    "store-states", "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "one-port", "broker-crash",

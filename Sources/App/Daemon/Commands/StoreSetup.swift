@@ -4,6 +4,7 @@ import QuloudControl
 import QuloudCore
 import QuloudCrypto
 import QuloudFiles
+import QuloudOwner
 import QuloudPresentation
 import QuloudRuntime
 import QuloudServices
@@ -33,11 +34,15 @@ package struct StoreSetup: Sendable {
         (self.choice, self.configuration) = (choice, configuration)
     }
 
-    package func prepare() async throws -> Prepared {
+    /// - Parameter mayRecreate: a store that was emptied is made again.
+    package func prepare(mayRecreate: Bool = true) async throws -> Prepared {
         let content = try await choice.look()
-        try refuseTwin(of: content.id)
+        let emptied = content.id == nil && mayRecreate ? try await emptiedNamesake() : nil
+        try refuseTwin(of: content.id ?? emptied)
         var prepared =
-            if content.isExport {
+            if let emptied {
+                try await recreate(emptied, on: content.medium)
+            } else if content.isExport {
                 try await adoptExport()
             } else if let id = content.id {
                 try await adopt(id, content)
@@ -113,6 +118,25 @@ package struct StoreSetup: Sendable {
             hint:
                 "mount its disk there, or choose another name, or run `quloud stores remove \(Wording.argument(store.name))` first"
         )
+    }
+
+    private func emptiedNamesake() async throws -> NodeID? {
+        guard configuration.stores.contains(where: { $0.name == store.name }), !store.isReadOnly,
+            !configuration.owner.readOnly
+        else { return nil }
+        let all = try await QuloudNode.perform(StoresRequest(), configuration: configuration, logger: .silent) { _ in }
+        return all.first { $0.name == store.name && $0.destination?.state == .emptied }.flatMap { NodeID(hex: $0.node) }
+    }
+
+    /// Under its old id, so that it keeps its settings. Opening it finds that its replicas are gone.
+    private func recreate(_ id: NodeID, on medium: any StoreMedium) async throws -> Prepared {
+        let (_, warnings) = try await check.requireSpace(in: medium)
+        let key = try await ask(.check(id: id.description, keyFile: nil))
+        try await check.explained { try await medium.create(id, keyFile: key.keyFile) }
+        var prepared = Prepared(store: store, warnings: warnings, sealedBytes: key.sealedBytes)
+        prepared.store.id = key.id
+        prepared.warnings.append("store \(store.name) had been deleted, and starts again empty")
+        return prepared
     }
 
     private func adoptExport() async throws -> Prepared {

@@ -75,9 +75,7 @@ extension QuloudNode {
                 logger: logger, emit: emit
             ) {
                 let context = try $0.owner().context
-                if case .failed(let failure)? = NodeID(hex: found.id).flatMap({ context.stores[$0] })?.condition {
-                    throw failure
-                }
+                if let failure = NodeID(hex: found.id).flatMap({ context.stores[$0] })?.failure { throw failure }
                 return try await $0.perform(operation, emit: emit)
             }
         }

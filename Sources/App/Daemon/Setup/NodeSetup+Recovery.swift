@@ -122,7 +122,7 @@ extension NodeSetup {
                     let owner = try services.owner()
                     for store in owner.context.stores.all
                     where sources.contains(where: { $0.id == store.id.description }) {
-                        if case .failed(let failure) = store.condition { throw failure }
+                        if let failure = store.failure { throw failure }
                     }
                     let recovery: @Sendable () async throws -> RecoverReport = {
                         if gathersStrangers { try await Self.awaitStrangers(emit: emit) }

@@ -80,3 +80,9 @@ export const byName = new Intl.Collator(undefined, { numeric: true }).compare;
 export function seriesOf({ set, roots }) {
   return set || roots.join(", ");
 }
+
+/** @type {(destination: Destination) => string} */
+export function destinationState({ state, since }) {
+  const word = state[0].toUpperCase() + state.slice(1).replace("_", "-");
+  return since ? `${word} since ${date(since)}` : word;
+}

@@ -4,7 +4,7 @@ import { get, pause } from "./api.js";
 import { ageBar, dayStrip, legends, qrCode } from "./charts.js";
 import { act, ask, button, copyable, show, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
-import { bytes, date, friendName, relative } from "./format.js";
+import { bytes, date, destinationState, friendName, relative } from "./format.js";
 import { choice, input, option } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
 import { applied, loadSettings, save } from "./saving.js";
@@ -104,12 +104,15 @@ function friendCard(friend, isHost) {
   const { now, status } = overview;
   const [title, { name }] = [friendName(friend), friend];
   const link = status.machine.links?.peers.find((peer) => peer.node === friend.node);
+  const destination = status.owner?.holders.find((holder) => holder.node === friend.node)?.destination;
   /** @type {(label: string, work: () => unknown, style?: string) => HTMLElement} */
   const action = (label, work, style) => button(label, work, { "aria-label": `${label}: ${title}`, class: style });
   return h("section.card", { "aria-label": title },
     h("header", {}, h("h2", {}, title, " ", friend.silentSeconds !== undefined && badge("attention", "Offline"), " ",
       link && friend.silentSeconds === undefined && badge("note", link.path === "direct" ? `Direct${link.isLocal ? " (LAN)" : ""}` : "Relayed")),
     access.isSignedIn && name && status.holder && action("Quota", () => setQuota(friend, name))),
+    destination && destination.state !== "ready" &&
+      quiet(destinationState(destination), destination.cause ? `: ${destination.cause}` : ""),
     link?.obstacle && friend.silentSeconds === undefined && more("Why relayed?", quiet(
       "Your data passes through the broker host, still encrypted. That is slower, and works only while the host is on. ", obstacles[link.obstacle])),
     facts([

@@ -5,7 +5,7 @@ import { button, show, start } from "./dialogs.js";
 import { addStoreButtons } from "./disks.js";
 import { address, advice, card, h, more, notice, quiet, row, table } from "./dom.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
-import { bytes, count, date, friendName } from "./format.js";
+import { bytes, count, date, destinationState, friendName } from "./format.js";
 import { icon } from "./icons.js";
 import { changePassword, signInForm } from "./login.js";
 import { showPhrase } from "./phrase.js";
@@ -63,7 +63,8 @@ function figures() {
 }
 
 /** @type {(store: OwnStore) => string} */
-function storeState({ state, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks }) {
+function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks }) {
+  if (destination?.cause) return `${destinationState(destination)}: ${destination.cause}`;
   if (problem) return "Needs attention";
   if (isReadOnly) return "Only read";
   const age = isCurrent ? "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";

@@ -33,12 +33,14 @@ interface HeldToken extends RepairToken { ownerSeenAt: number; restored: number;
 interface OwnerState {
   quorum: number; chunksInPieces: number; snapshots: number; sealedBytes: number; sets: SetState[]; hold?: { until?: number };
   lastAudit?: { finishedAt: number }; keyRequests: KeyRequest[]; repairTokens?: { given: GivenToken[]; held: HeldToken[] };
-  holders: { node: string; name?: string; lastSeen: number; sealedBytes: number; runs?: { version: string; isCompatible: boolean } }[];
+  holders: { node: string; name?: string; lastSeen: number; sealedBytes: number; runs?: { version: string; isCompatible: boolean };
+    destination?: Destination }[];
   isUnchecked?: boolean; recoverability?: { items: Safety[]; site: string }; stores?: OwnStore[]; isAlone?: boolean;
 }
+interface Destination { state: string; cause?: string; since?: number }
 interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
-  isCurrent: boolean; isReadOnly: boolean; currentAt?: number; mayUnplug: boolean;
+  isCurrent: boolean; isReadOnly: boolean; currentAt?: number; mayUnplug: boolean; destination?: Destination;
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;

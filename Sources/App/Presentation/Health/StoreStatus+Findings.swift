@@ -9,8 +9,10 @@ extension StoreStatus {
             findings.append(Finding(severity, kind, of: self.name, text, hint: hint))
         }
         if let problem {
+            let since = destination?.since.map { " (since \(time.date($0)))" } ?? ""
             let text =
-                state == .failed ? "store \(name) cannot be used: \(SafeText.line(problem))" : SafeText.line(problem)
+                state == .failed
+                ? "store \(name) cannot be used\(since): \(SafeText.line(problem))" : SafeText.line(problem)
             add(isReadOnly ? .note : .attention, isFull ? .ownStoreFull : .ownStoreFailed, text, hint ?? "")
         }
         guard !isReadOnly else { return findings }

@@ -31,6 +31,9 @@ package actor StoreKeeper {
         context.stores.configure(stores, records: records, now: context.time.now)
         for store in stores where sockets[store.id] == nil {
             if records[store.id.description] == nil { try await context.note(about: store.id) }
+            if context.stores[store.id]?.record.emptiedAt != nil {
+                context.destinations.apply(.emptied(.emptied(store)), to: store.id)
+            }
             let socket = StoreSocket(store, opener)
             sockets[store.id] = (socket, Task { [opener] in await socket.run(polls: opener.isDaemon) })
         }
@@ -61,7 +64,6 @@ package actor StoreKeeper {
         guard let (_, task) = sockets.removeValue(forKey: id) else { return }
         task.cancel()
         await task.value
-        context.stores.change(id) { $0.writeFailure = nil }
     }
 
     /// Their copies no longer count. They are found again if the store is added again.

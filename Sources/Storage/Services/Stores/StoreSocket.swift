@@ -3,17 +3,27 @@ import QuloudHolder
 import QuloudOwner
 import QuloudRuntime
 
-/// Watches the place of one store, and runs its holder while the store is there.
+/// Watches the place of one store, runs its holder while the store is there, and tells the table of destinations what
+/// it finds.
 actor StoreSocket {
+    private struct Looks {
+        /// The numbers of the last look that was asked for, and of the last that has ended.
+        var asked = 0
+        var done = 0
+        /// The store was unresponsive before, and is keeping this look waiting too.
+        var isStalled = false
+    }
+
     nonisolated let id: NodeID
     nonisolated let site: StoreSite
     private let opener: StoreOpener
     private var context: OwnerContext { opener.context }
+    private var status: DestinationRecord { context.destinations[id] }
     private var medium: (any StoreMedium)?
+    private var followingDelay: Task<Void, Never>?
     private var open: (holder: StoreHolder, index: StoreIndex)?
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
-    /// The numbers of the last look that was asked for, and of the last that has ended.
-    private nonisolated let looks = Latest((asked: 0, done: 0))
+    private nonisolated let looks = Latest(Looks())
 
     private static let diskPause: Duration = .seconds(2)
     /// Providers bill every request.
@@ -23,14 +33,14 @@ actor StoreSocket {
 
     init(_ store: OwnStore, _ opener: StoreOpener) { (id, site, self.opener) = (store.id, store.site, opener) }
 
-    /// Returns once a look has ended that began after this call.
+    /// Returns once a look has ended that began after this call, or has shown that the store is still unresponsive.
     nonisolated func lookAgain() async throws {
         var number = 0
         looks.update {
             $0.asked += 1
             number = $0.asked
         }
-        try await looks.wait { $0.done >= number }
+        try await looks.wait { $0.done >= number || $0.isStalled }
     }
 
     /// Runs until cancelled.
@@ -40,10 +50,10 @@ actor StoreSocket {
         while await awaitReason(within: polls ? pause : nil) {
             let number = looks.value.asked
             pause = await look()
-            looks.update { $0.done = number }
+            looks.update { ($0.done, $0.isStalled) = (max($0.done, number), false) }
         }
         // Cancelled tasks cannot save anything.
-        await Task { await self.detach(as: .unchecked) }.value
+        await Task { await self.detach(as: .closed) }.value
         looks.update { $0.done = .max }
     }
 
@@ -62,63 +72,123 @@ actor StoreSocket {
             return site.isBucket ? Self.bucketPause : Self.diskPause
         } catch {
             guard !Task.isCancelled else { return .zero }
-            let failure = Failure(ofStore: error)
-            if case .failed(failure) = known.condition {} else { tell(.ownStoreFailed, failure.message) }
-            await detach(as: .failed(failure))
-            return backoff.next()
+            let failure = Failure(error, of: known.store)
+            let cause = (error as? BlobStoreError)?.cause
+            if status.cause != failure { tell(.ownStoreFailed, failure.message) }
+            await detach(
+                as: cause == .refused || failure.kind == .wrongKey ? .refused(failure) : .unresponsive(failure))
+            guard cause == .unresponsive else { return backoff.next() }
+            // The deadline has only just passed, so it also answers those who asked meanwhile.
+            looks.update { $0.done = $0.asked }
+            // Looking at a disk that hangs makes no call.
+            return site.isBucket ? backoff.next() : Self.diskPause
         }
     }
 
     private func follow(_ known: KnownStore) async throws {
-        // A holder that has given up on its store begins afresh.
-        if open?.holder.context.watch.problem != nil { await detach(as: .opening) }
         var found = try await currentMedium().identity()
         if found != id, open != nil {
-            await detach(as: .unplugged)
-            tell(.ownStoreDetached, "it is no longer in \(site.place)")
+            // A medium stays with the mount that it found first.
+            await detach(as: .opening)
             found = try await currentMedium().identity()
+            tell(.ownStoreDetached, "it is no longer in \(site.place)")
         }
-        guard found == id else {
-            if site.isBucket { throw Failure.emptyBucket(at: site, hasOther: found != nil) }
-            context.stores.change(id) { $0.ejectedAt = nil }
-            return await detach(as: .unplugged)
+        guard found == id else { return try await noteAbsence(of: known, finding: found) }
+        if known.record.emptiedAt != nil {
+            try await context.note(about: id) { $0.emptiedAt = nil }
+            apply(.closed)
         }
         if let ejectedAt = known.ejectedAt, context.time.uptime - ejectedAt < Self.ejectedFor {
-            if open != nil { tell(.ownStoreDetached, "it was ejected") }
-            return await detach(as: .ejected)
+            guard open != nil else { return await detach(as: .ejected) }
+            tell(.ownStoreDetached, "it was ejected")
+            await detach(as: .ejected)
+            // The medium closes its files in the background, before its next call.
+            _ = try await currentMedium().room()
+            return
         }
-        if let obstacle = open?.holder.faultyObstacle, await medium?.writeObstacle() != obstacle {
+        if await needsReopening() {
             await detach(as: .opening)
+            return try await follow(known)
         }
         let medium = try currentMedium()
         if open == nil { try await attach(known, on: medium) }
-        let room = try await medium.room()
         // A command closes everything when it ends.
         let isInUse = opener.isDaemon && !medium.rest()
+        let room = try await medium.room()
         context.stores.change(id) { ($0.freeBytes, $0.isInUse) = (room?.freeBytes, isInUse) }
+        apply(.passedCheck(isChallenge: false))
+    }
+
+    /// A holder that has given up on its store begins afresh, and so does one whose disk was remounted with other rights.
+    private func needsReopening() async -> Bool {
+        guard let holder = open?.holder else { return false }
+        if holder.context.watch.problem != nil { return true }
+        guard holder.writeObstacle != StoreHolder.readOnly else { return false }
+        return await medium?.writeObstacle() != holder.writeObstacle
+    }
+
+    private func noteAbsence(of known: KnownStore, finding other: NodeID?) async throws {
+        context.stores.change(id) { $0.ejectedAt = nil }
+        if known.record.emptiedAt == nil {
+            guard try await isEmptied(known, finding: other) else { return await detach(as: .unplugged) }
+            try await context.note(about: id) { [now = context.time.now] in $0.emptiedAt = now }
+            tell(.ownStoreFailed, Failure.emptied(known.store).message)
+        }
+        await detach(as: .emptied(.emptied(known.store, hasOther: other != nil)))
+    }
+
+    /// Whether this is the very file system or bucket that had the store.
+    private func isEmptied(_ known: KnownStore, finding other: NodeID?) async throws -> Bool {
+        if site.isBucket { return true }
+        // Cloned disks share their id, so one with another store may be the other disk of a rotation.
+        guard other == nil, let fileSystem = known.record.fileSystem else { return false }
+        let medium = try currentMedium()
+        // A disk may be mounted or unmounted between any two calls.
+        guard try await medium.fileSystemID() == fileSystem, try await medium.identity() == nil else { return false }
+        return try await medium.fileSystemID() == fileSystem
     }
 
     private func currentMedium() throws -> any StoreMedium {
-        let current = try medium ?? opener.ports.medium(site)
-        medium = current
-        return current
+        if let medium { return medium }
+        let new = try opener.ports.medium(site)
+        medium = new
+        let changes = new.delay.changes()
+        followingDelay = Task {
+            if let delay = new.delay.value { note(delay) }
+            for await _ in changes { note(new.delay.value) }
+        }
+        return new
+    }
+
+    private func note(_ delay: BlobStoreError?) {
+        guard !Task.isCancelled else { return }
+        looks.update { $0.isStalled = delay != nil && status.state == .unresponsive && open == nil }
+        guard let delay else {
+            if status.reachability.value == .busy { apply(.recovered) }
+            return
+        }
+        if status.mayRead { apply(.busy(Failure(ofStore: delay))) }
+        // Only a look decides that it is unresponsive: a bucket may be slow with one object alone.
+        if open != nil { looks.update { $0.asked += 1 } }
     }
 
     private func attach(_ known: KnownStore, on medium: any StoreMedium) async throws {
-        // A store that keeps failing stays so in status.
-        if case .failed = known.condition {} else { context.stores.change(id) { $0.condition = .opening } }
+        apply(.opening)
+        // Opening fails unless the store is still there, so this is not the id of the mount point.
+        let fileSystem = try await medium.fileSystemID()
         let opened = try await opener.open(known.store, on: medium)
         open = opened
-        context.stores.change(id) { ($0.condition, $0.ejectedAt, $0.writeFailure) = (.attached(opened.0), nil, nil) }
+        if fileSystem != known.record.fileSystem { try await context.note(about: id) { $0.fileSystem = fileSystem } }
+        apply(.attached)
+        if let obstacle = opened.0.faultyObstacle { apply(.readOnly(.unwritable(known.store, because: obstacle))) }
+        context.stores.change(id) { ($0.attached, $0.ejectedAt) = (opened.0, nil) }
         if opener.isDaemon { tell(.ownStoreAttached, "found it in \(site.place)") }
     }
 
-    private func detach(as condition: KnownStore.Condition) async {
-        context.stores.change(id) { known in
-            known.condition = condition
-            known.isInUse = false
-            if known.isAway { known.writeFailure = nil }
-        }
+    private func detach(as event: DestinationEvent) async {
+        followingDelay?.cancel()
+        apply(event)
+        context.stores.change(id) { ($0.attached, $0.isInUse) = (nil, false) }
         let (old, oldMedium) = (open, medium)
         (open, medium) = (nil, nil)
         guard let old else { return oldMedium?.close() ?? () }
@@ -129,27 +199,11 @@ actor StoreSocket {
         }
     }
 
+    private func apply(_ event: DestinationEvent) { context.destinations.apply(event, to: id) }
+
     private func tell(_ event: NodeEvent, _ text: String) {
         // A command reports the state of its stores in its result.
         guard opener.isDaemon else { return }
         opener.note(Note(event, subject: "store \(context.stores[id]?.store.name ?? id.short)", text))
-    }
-}
-
-extension Failure {
-    /// The hints of `BlobStoreError` are about a holder's volume.
-    package init(ofStore error: any Error) {
-        guard let error = error as? BlobStoreError, error.kind != .full else {
-            self.init(explaining: error)
-            return
-        }
-        self.init(.failed, error.description, hint: "`quloud help stores` explains the settings of a store")
-    }
-
-    fileprivate static func emptyBucket(at site: StoreSite, hasOther: Bool) -> Failure {
-        Failure(
-            .notFound, "\(site.place) \(hasOther ? "contains another store" : "no longer contains the store")",
-            hint: "if it was deleted from a versioned bucket, `quloud restore --from` with --as-of still reads it; "
-                + "to start again, remove the store and add one with a new prefix")
     }
 }

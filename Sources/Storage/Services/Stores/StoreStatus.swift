@@ -32,6 +32,8 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var place: String
     /// "attached", "unplugged", "ejected", "opening", "failed", or "unchecked" if no daemon has looked.
     package var state: State
+    /// The state in more detail; nil if no daemon has looked.
+    package var destination: DestinationStatus?
     /// It is only read, and its copies do not count.
     package var isReadOnly: Bool
     package var countsTowardsQuorum: Bool
@@ -81,20 +83,25 @@ extension StoreStatus {
     init(_ known: KnownStore, _ summary: CatalogSummary, isCurrent: Bool, phrase: HeadKey, now: Timestamp) {
         let (store, record) = (known.store, known.record)
         let held = summary.stores.first { $0.holder.node.id == store.id }
-        let failure = known.failure
+        let status = known.status
+        // Being busy is no problem before the deadline.
+        let failure = status.state == .busy ? status.writability.cause : status.cause
         self.init(
-            name: store.name, node: store.id.description, place: store.site.place, state: State(known.condition),
+            name: store.name, node: store.id.description, place: store.site.place, state: State(known),
+            destination: DestinationStatus(status),
             isReadOnly: store.role == nil, countsTowardsQuorum: store.role == .counted, isOffSite: known.isOffSite,
-            problem: failure?.message, hint: failure?.hint, isFull: known.writeFailure?.isFull == true,
+            problem: failure?.message, hint: failure?.hint, isFull: status.writability.value == .full,
             chunks: held?.wholeChunks ?? 0, sealedBytes: held?.holder.sealedBytes ?? 0,
             lackingChunks: store.role == nil ? 0 : summary.lacking(at: store.id),
-            unprovedChunks: held?.holder.replicas.unproved ?? 0, isCurrent: isCurrent && store.role != nil,
+            unprovedChunks: held?.holder.replicas.unproved ?? 0,
+            isCurrent: isCurrent && store.role != nil && status.state != .emptied,
             currentAt: record.currentAt?.milliseconds,
             dueAt: (record.currentAt ?? record.addedAt).advanced(by: store.awayMax).milliseconds,
             mayUnplug: !store.site.isBucket && !known.isInUse && (isCurrent || store.role == nil),
             freeBytes: known.attached == nil ? nil : known.freeBytes, listedAt: record.listedAt?.milliseconds,
             needsOldPhrase: store.role != nil && record.owner != nil && record.owner != phrase,
             sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn(at: now))
+        if let emptiedAt = record.emptiedAt { destination?.since = emptiedAt.milliseconds }
         if !record.failures.isEmpty { failing = record.failures }
         guard store.site.isBucket else { return }
         bucket = Bucket(
@@ -106,27 +113,14 @@ extension StoreStatus {
 }
 
 extension StoreStatus.State {
-    fileprivate init(_ condition: KnownStore.Condition) {
+    fileprivate init(_ known: KnownStore) {
+        let status = known.status
         self =
-            switch condition {
-            case .unchecked: .unchecked
-            case .opening: .opening
-            case .attached: .attached
-            case .unplugged: .unplugged
-            case .ejected: .ejected
-            case .failed: .failed
+            switch status.state {
+            case .away: status.reachability.value == .ejected ? .ejected : .unplugged
+            case .unresponsive, .emptied, .refused: .failed
+            case .ready, .busy, .full, .readOnly:
+                known.attached != nil ? .attached : status.reachability.value == .unchecked ? .unchecked : .opening
             }
-    }
-}
-
-extension KnownStore {
-    fileprivate var failure: Failure? {
-        if case .failed(let failure) = condition { return failure }
-        guard let obstacle = holder?.faultyObstacle else { return writeFailure?.failure }
-        let command = "sudo quloud stores add \(Wording.argument(store.name)) \(Wording.argument(store.site.place))"
-        return Failure(
-            .failed, "cannot write to store \(store.name): \(obstacle)",
-            hint: "mount it read-write and outside /home, then run `\(command)` to give it to the node's user; "
-                + "mount exFAT and NTFS with `-o uid=quloud`")
     }
 }

@@ -67,7 +67,7 @@ struct AddStoreCommand: Command {
             let choice = try options.choice(at: nil, from: old, session)
             // A disk need not be there for this.
             guard choice.store.site != old.site || choice.credentials != nil else { return .unchanged(choice.store) }
-            return try await StoreSetup(choice, for: configuration).prepare()
+            return try await StoreSetup(choice, for: configuration).prepare(mayRecreate: false)
         case .bucketNode(let given):
             let file = given.map { session.absolute(RawText($0)).text } ?? ConfigurationPaths.bucketFile
             // The packaged node's data directory is not in its file.

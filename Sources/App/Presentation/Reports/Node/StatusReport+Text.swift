@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudMembership
+import QuloudOwner
 import QuloudServices
 
 extension StatusReport {
@@ -126,7 +127,12 @@ extension OwnerStatus {
                 HumanText.bytes(Int(holder.sealedBytes)), time.relative(holder.valid > 0 ? holder.oldestProof : nil),
             ])
         }
-        return table.text
+        let states = holders.compactMap { holder -> String? in
+            guard let destination = holder.destination, destination.state != .ready else { return nil }
+            let cause = destination.cause.map { ": \(SafeText.line($0))" } ?? ""
+            return "\(SafeText.line(Self.title(of: holder))) is \(destination.text(time))\(cause)\n"
+        }
+        return table.text + states.joined()
     }
 }
 

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudServices
 
 extension [StoreStatus] {
@@ -48,6 +49,7 @@ extension StoreStatus {
     fileprivate var shortState: String {
         if isAway { return "is \(state.rawValue)" }
         if problem != nil { return isFull ? "is full" : "has failed" }
+        if destination?.state == .busy { return "is busy" }
         if lackingChunks > 0 { return "lacks \(HumanText.count(lackingChunks, "chunk"))" }
         return isCurrent ? "is up to date" : "is behind"
     }
@@ -56,8 +58,12 @@ extension StoreStatus {
         let behind = currentAt.map { "last up to date \(time.words($0))" } ?? "no complete replica yet"
         let age = isUnseen ? "not seen by this machine yet" : isCurrent ? currentState : behind
         let content = isReadOnly ? "only read" : age
+        if let destination, destination.state == .emptied { return destination.text(time) }
+        if let destination, destination.state == .busy, destination.cause != nil {
+            return "\(destination.text(time)); \(content)"
+        }
         switch state {
-        case .failed: return "FAILED; \(content)"
+        case .failed: return "\(destination?.text(time) ?? "FAILED"); \(content)"
         case .unplugged: return "unplugged; \(content)"
         case .ejected: return "ejected, can be unplugged; \(content)"
         case .opening: return "being opened; \(content)"

@@ -1,0 +1,62 @@
+import QuloudCore
+import QuloudOwner
+
+/// Why an own store cannot be used, and what to do.
+extension Failure {
+    /// The hints of `BlobStoreError` are about a holder's volume.
+    package init(ofStore error: any Error) {
+        guard let error = error as? BlobStoreError, error.kind != .full else {
+            self.init(explaining: error)
+            return
+        }
+        let hint =
+            switch error.cause {
+            case .busy, .unresponsive, .unreachable:
+                "check the disk, mount or service; a running node resumes by itself once it responds"
+            case .unreadable: "check the disk or service; a running node keeps trying"
+            case .refused, .readOnly, nil: "`quloud help stores` explains the settings of a store"
+            }
+        self.init(.failed, error.description, hint: hint)
+    }
+
+    init(_ error: any Error, of store: OwnStore) {
+        guard let error = error as? BlobStoreError, error.cause == .refused else {
+            self.init(ofStore: error)
+            return
+        }
+        let newKey =
+            "to set a new key, run `sudo quloud stores edit \(Wording.argument(store.name)) --credentials FILE`"
+        let newOwner = "run `\(store.addCommand)` to give it to the node's user"
+        self.init(.failed, error.description, hint: store.site.isBucket ? newKey : newOwner)
+    }
+
+    static func unwritable(_ store: OwnStore, because obstacle: String) -> Failure {
+        Failure(
+            .failed, "cannot write to store \(store.name): \(obstacle)",
+            hint:
+                "mount it read-write and outside /home, then run `\(store.addCommand)` to give it to the node's user; "
+                + "mount exFAT and NTFS with `-o uid=quloud`")
+    }
+
+    static func emptied(_ store: OwnStore, hasOther: Bool = false) -> Failure {
+        let isTaken = hasOther && store.site.isBucket
+        let oldVersions = "if the bucket is versioned, `quloud restore --from` with --as-of still reads it; "
+        let again =
+            "put it back if it was moved, or start it again with `\(store.addCommand)` and `sudo quloud backup --all`"
+        return Failure(
+            .notFound, "\(store.site.place) \(isTaken ? "contains another store" : "no longer contains the store")",
+            hint: (store.site.isBucket ? oldVersions : "")
+                + (isTaken ? "to start again, remove the store and add one with a new prefix" : again))
+    }
+}
+
+extension OwnStore {
+    fileprivate var addCommand: String {
+        "sudo quloud stores add \(Wording.argument(name)) \(Wording.argument(site.place))"
+    }
+}
+
+extension KnownStore {
+    /// Why it cannot be read, unless it is just away.
+    package var failure: Failure? { status.mayRead ? nil : status.cause }
+}
