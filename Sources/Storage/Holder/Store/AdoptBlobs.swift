@@ -8,6 +8,8 @@ package struct Adoption: Sendable, Equatable {
     package var quarantined = 0
     /// Files that the disk did not give back, or that a newer version wrote: they lie where they were.
     package var unreadable = 0
+    /// Why the first of them could not be read.
+    package var unreadableCause: String?
 
     package init() {}
 
@@ -15,6 +17,7 @@ package struct Adoption: Sendable, Equatable {
         sum.adopted += more.adopted
         sum.quarantined += more.quarantined
         sum.unreadable += more.unreadable
+        sum.unreadableCause = sum.unreadableCause ?? more.unreadableCause
     }
 }
 
@@ -126,6 +129,7 @@ struct AdoptBlobs: Sendable {
             Note(.blobUnreadable, subject: "blob \(pack.short)", "cannot read the file, so it was skipped: \(reason)"))
         var result = Adoption()
         result.unreadable = 1
+        result.unreadableCause = reason
         return result
     }
 

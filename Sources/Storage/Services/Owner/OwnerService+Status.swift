@@ -16,8 +16,9 @@ extension OwnerService {
         // No drill could ever replace the result for a set that has no snapshot left.
         let drilled = Set(try await newestOfEachSet().map(\.notes.set))
         let drills = try await context.catalog.drills().filter { drilled.contains($0.set) }
+        let summary = try await context.catalog.summary()
         var status = OwnerStatus(
-            summary: try await context.catalog.summary(), snapshots: try await context.catalog.snapshots(),
+            summary: summary, snapshots: try await context.catalog.snapshots(),
             unlearnt: try await context.catalog.unlearnt().count,
             endedLeases: try await RenewLeases(context).ended(atMost: 1000),
             headCopies: try await context.catalog.headKeepers().count, audit: try await context.catalog.lastAudit(),
@@ -31,7 +32,7 @@ extension OwnerService {
         status.partialSnapshots = partial.isEmpty ? nil : partial.map(SnapshotReport.init)
         status.recoveredAt = try await context.lastRecovery()?.milliseconds
         status.isCheckingCatalog = context.releaseLock.isSuspended.value ? true : nil
-        status.chunksInPieces = try await context.catalog.summary().chunksInPieces
+        status.chunksInPieces = summary.chunksInPieces
         status.recoverability = try await recoverability(without: unreachable)
         status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()
         status.databases = OwnerStatus.Databases(try await context.catalog.databaseDrills())
@@ -49,8 +50,10 @@ extension OwnerService {
 
         let proving = try await FullAudit.progress(in: context)
         let seen = context.attendance.sightings.lastSeen
+        let destinations = context.destinations.table.recalling(summary)
         for (index, holder) in status.holders.enumerated() {
             guard let node = NodeID(hex: holder.node) else { continue }
+            status.holders[index].destination = DestinationStatus(destinations[node])
             status.holders[index].proving = proving[node].map { OwnerStatus.Proving(share: $0) }
             status.holders[index].lastSeen = max(holder.lastSeen, seen[node]?.milliseconds ?? 0)
         }

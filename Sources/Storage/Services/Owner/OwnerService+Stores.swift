@@ -25,10 +25,10 @@ extension OwnerService {
         return withHead.intersection(whole.map(\.id))
     }
 
-    /// Lists the packs of a store. Returns how many copies were found missing.
+    /// Lists the packs of a store. Returns what could not be read.
     @discardableResult
-    func list(_ known: KnownStore) async throws -> Int {
-        guard let holder = known.holder else { return 0 }
+    func list(_ known: KnownStore) async throws -> String? {
+        guard let holder = known.holder else { return nil }
         return try await StoreComparison(context, known.store, holder, note: logger.noting).run()
     }
 

@@ -93,7 +93,7 @@ actor StoreChores {
         _ observer: @escaping Observer
     ) async throws {
         switch chore {
-        case .listing: try await owner.list(store)
+        case .listing: if let problem = try await owner.list(store) { throw Failure(.failed, problem) }
         case .head: try await owner.checkHead(of: store)
         case .deleting: try await holder.emptyTrash()
         case .rules: _ = try await learnTraits(of: store, holder, owner.context)

@@ -20,17 +20,23 @@ struct StoreComparison: Sendable {
         index = holder.context.index
     }
 
-    /// Compares the index with a listing of the packs. Returns how many copies were found missing.
+    /// Compares the index with a listing of the packs. Returns what it could not read, which status shows too.
     @discardableResult
-    func run(trustingTables: Bool = false) async throws -> Int {
+    func run(trustingTables: Bool = false) async throws -> String? {
         var count = 0
-        _ = try await listing.compare(trustingTables: trustingTables) { chunks in
+        let adoption = try await listing.compare(trustingTables: trustingTables) { chunks in
             let replicas = try await context.catalog.replicas(of: chunks).values.joined()
             count += try await lose(replicas.filter { $0.node == store.id })
         }
-        try await context.note(about: store.id) { $0.listedAt = context.time.now }
+        let problem = adoption.unreadableCause.map { "\(Wording.count(adoption.unreadable, "pack")) unreadable: \($0)" }
+        try await context.note(about: store.id) { [now = context.time.now] record in
+            record.listedAt = now
+            if problem != nil, record.failures.of(.listing) == nil {
+                record.failures.note(.listing, problem: problem, at: now)
+            }
+        }
         tell(lost: count)
-        return count
+        return problem
     }
 
     /// Compares the catalog with the index, if that is new or knows fewer copies.
@@ -90,9 +96,8 @@ struct StoreComparison: Sendable {
 
     private func tell(lost count: Int) {
         guard count > 0 else { return }
-        note(
-            Note(
-                .ownStoreFailed, subject: "store \(store.name)",
-                "\(Wording.count(count, "chunk is", "chunks are")) missing"))
+        let isListed = context.stores[store.id]?.record.failures.of(.listing) == nil
+        let text = "\(Wording.count(count, "chunk is", "chunks are")) \(isListed ? "missing" : "unreadable or missing")"
+        note(Note(.ownStoreFailed, subject: "store \(store.name)", text))
     }
 }
