@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudRuntime
 
 /// Challenges by list.
 extension Audit {
@@ -13,17 +14,13 @@ extension Audit {
         try Task.checkCancellation()
         var waiting: [Replica] = []
         for replica in replicas {
-            if !context.stores.isPeer(replica.node), nodes[replica.node] == nil || silent.contains(replica.node) {
-                result.skippedInStores[replica.node, default: 0] += 1
-                continue
-            }
-            if isUnasked(replica.node) {
+            if mayChallenge(replica.node) {
+                waiting.append(replica)
+            } else if isUnasked(replica.node) {
                 result.unasked[replica.node, default: 0] += 1
-                continue
+            } else if context.destinations[replica.node].isJudgedBySilence {
+                result.note(unanswered: replica)
             }
-            // A node whose key is none can answer nothing, and must not keep the others from being asked.
-            let isHeard = !silent.contains(replica.node) && nodes[replica.node]?.agreementKey.isUsable == true
-            if isHeard { waiting.append(replica) } else { result.note(unanswered: replica) }
         }
         guard !waiting.isEmpty else { return }
         let chunks = try await context.catalog.chunks(Array(Set(waiting.map(\.chunk))))
@@ -38,21 +35,27 @@ extension Audit {
         let entropy = context.entropy
         let chosen = rule.perChunk(among: waiting, for: purpose) { entropy.unit() }
         let bulk = batches(of: waiting.filter { !chosen.contains($0.id) }, page)
-        let sample = Array(batches(of: waiting.filter { chosen.contains($0.id) }, page).joined())
-        // Holders read for their aggregate proofs while the owner encrypts the sources of the others.
-        async let prepared = perChunkChallenges(for: sample)
-        _ = try await bulk.concurrently { try await self.proveInBulk($0, page) }
-        let byNode = Dictionary(grouping: try await prepared, by: \.node).sorted { $0.key < $1.key }
-        _ = try await byNode.concurrently { try await self.prove($0.value, page) }
+        let sample = batches(of: waiting.filter { chosen.contains($0.id) }, page)
+        let prepared = Promise<[Challenge]>()
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for node in Set(waiting.map(\.node)).sorted() {
+                group.addTask {
+                    try await self.proveInBulk(bulk.filter { $0.node.id == node }, page)
+                    try await self.prove(try await prepared.value().filter { $0.node == node }, page)
+                }
+            }
+            // Holders read for their aggregate proofs while the owner encrypts the sources of the others.
+            prepared.fulfil(.success(try await perChunkChallenges(for: sample)))
+            for try await _ in group {}
+        }
         try await context.note(exchange(&records, with: [:]))
     }
 
-    /// One list for each node.
-    private func batches(of replicas: [Replica], _ page: Page) -> [[ProofBatch]] {
-        Dictionary(grouping: replicas, by: \.node).sorted { $0.key < $1.key }.compactMap { id, group in
+    private func batches(of replicas: [Replica], _ page: Page) -> [ProofBatch] {
+        Dictionary(grouping: replicas, by: \.node).sorted { $0.key < $1.key }.flatMap { id, group in
             var seen: Set<ChunkID> = []
             let held = group.filter { seen.insert($0.chunk).inserted }.compactMap { page.chunks[$0.chunk] }
-            return nodes[id].map { ProofBatch.all(of: held, at: $0, in: context) }
+            return nodes[id].map { ProofBatch.all(of: held, at: $0, in: context) } ?? []
         }
     }
 
@@ -82,19 +85,18 @@ extension Audit {
         guard let node = challenges.first?.node else { return }
         // A node that lets one go by is not waited for again and again, until it is asked a second time. Then one bad
         // sector must not make it look silent.
-        let missesMax = silent.contains(node) ? 0 : isPatient ? 2 : 1
+        let missesMax = !mayChallenge(node) ? 0 : isPatient ? 2 : 1
         let run = ProofRun(context: context, isPatient: isPatient, missesMax: missesMax, recheck: recheck)
         let left = try await run.run(challenges) { try await self.conclude($0, from: node, page) }
         guard !left.chunks.isEmpty else { return }
         let asked = left.chunks.compactMap { page.replicas[ReplicaID($0, at: node)] }
-        silent.insert(node)
         if left.isUnasked || isUnasked(node) {
             result.unasked[node, default: 0] += asked.count
             uncount(asked.count)
-        } else if context.stores.isPeer(node) {
+        } else if context.destinations[node].isJudgedBySilence {
             unanswered[node, default: []] += asked
         } else {
-            result.skippedInStores[node, default: 0] += asked.count
+            result.unansweredStores.insert(node)
             uncount(asked.count)
         }
     }
@@ -138,7 +140,11 @@ extension Audit {
         record.proofs = asked.count { $0.verdict.evidence == .proof }
         (record.challenges, record.milliseconds) = (1, response.took.wholeMilliseconds)
         records[node, default: NodeRecord()] += record
-        if !trashed.isEmpty { try await renew(trashed: trashed, at: node) }
+        if !trashed.isEmpty {
+            // If the link drops just now, the hourly renewal finds these by their shortened leases.
+            try await reaching(node) { [context, trashed] in _ = try await RenewLeases(context).renew(trashed, at: node)
+            }
+        }
         try await rolls.note(answered: [node], challenge: true)
         progress.update {
             $0.answered += asked.count
@@ -146,16 +152,9 @@ extension Audit {
         }
     }
 
-    /// If the link drops just now, the hourly renewal finds these by their shortened leases.
-    private func renew(trashed replicas: [Replica], at node: NodeID) async throws {
-        let leases = RenewLeases(context)
-        let asked: Void? = try await context.unlessOutOfReach { _ = try await leases.renew(replicas, at: node) }
-        if asked == nil { leaveUnasked(node) }
-    }
-
     /// What was lost by the node's silence is not asked for again at once: nothing came of it now.
     private func excuse(_ node: NodeID) {
-        context.attendance.excuse(node, until: context.time.uptime + context.settings.retryAfter)
+        context.destinations.apply(.excused(until: context.time.uptime + context.settings.retryAfter), to: node)
     }
 
     /// A restore beside this may have heard first that the node has none.

@@ -11,11 +11,8 @@ extension Audit {
         let waiting = unanswered
         unanswered = [:]
         isPatient = true
-        for (node, replicas) in waiting.sorted(by: { $0.key < $1.key }) {
-            uncount(replicas.count)
-            if roll.present.contains(node) { silent.remove(node) }
-            try await audit(replicas, for: .retry)
-        }
+        uncount(waiting.values.reduce(0) { $0 + $1.count })
+        _ = try await waiting.sorted { $0.key < $1.key }.concurrently { try await self.audit($0.value, for: .retry) }
         isPatient = false
         for (node, replicas) in unanswered where answering.contains(node) {
             unanswered[node] = nil
@@ -40,7 +37,6 @@ extension Audit {
         let deadline = context.time.uptime + Self.asideMax
         for replica in replicas {
             if isUnasked(node) || (misses < Self.missesMax && context.time.uptime < deadline) {
-                silent.remove(node)
                 result.challenged -= 1
                 try await audit([replica], for: .retry)
                 guard unanswered.removeValue(forKey: node) != nil else {
@@ -51,7 +47,6 @@ extension Audit {
             misses += 1
             for changed in try await context.apply(verdicts: [judge(replica, .excuse)]) { count(changed) }
         }
-        if !isUnasked(node) { silent.remove(node) }
     }
     /// After so many in a row nobody waits for the rest.
     private static let missesMax = 4
@@ -60,14 +55,7 @@ extension Audit {
     func note(owing candidates: Set<NodeID>) async throws {
         let owing = candidates.subtracting(result.unasked.keys)
         guard !owing.isEmpty else { return }
-        let partialBroadcasts = context.partialBroadcasts
-        let here = try await Discovery(context).holders(expecting: owing, isForThem: true).map(\.node)
-        // Without the broker, a node that is gone may only have lost its link.
-        let mayHide = isScheduled && context.partialBroadcasts == partialBroadcasts
-        let hiding = mayHide ? context.attendance.vanishedAgain(owing.subtracting(here)) : []
-        if !hiding.isEmpty { _ = try await context.leadOverBroker() }
-        let meant = owing.intersection(here).union(hiding)
-        for (node, silence) in try await rolls.note(missed: meant, owesProof: true) {
+        for (node, silence) in try await rolls.note(missed: evading(among: owing), owesProof: true) {
             result.silent[node, default: .init()].silence = silence
             guard LossRule.isLost(silence, grace: context.settings.grace) else { continue }
             result.silent[node, default: .init()].givenUp += try await rolls.giveUp(node)
@@ -78,7 +66,7 @@ extension Audit {
     func auditReturned(_ nodes: Set<NodeID>, only wanted: (@Sendable (ChunkID) -> Bool)?) async throws {
         for node in nodes.sorted() {
             var position: ChunkID?
-            while !silent.contains(node) {
+            while mayChallenge(node) {
                 let page = try await context.catalog.replicasLostBySilence(on: node, after: position, limit: 256)
                 guard let last = page.last else { break }
                 try await audit(page.filter { wanted?($0.chunk) ?? true })

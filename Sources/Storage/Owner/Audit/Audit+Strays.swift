@@ -15,18 +15,16 @@ extension Audit {
         // A store with an older head needs what that leads to.
         let current = try await context.storesWithNewestHead().intersection(context.stores.writable.map(\.id))
         for holder in summary.byNode + summary.stores.map(\.holder) where answering.contains(holder.node.id) {
-            let (node, isPeer) = (holder.node.id, context.stores.isPeer(holder.node.id))
+            let (node, keepsAll) = (holder.node.id, context.destinations[holder.node.id].keepsAllChunks)
             let isLarge = holder.replicas.counting >= context.settings.largeFrom
             // A holder that was not asked may keep the head that shows this catalog to be old.
-            let releases = isLarge && result.unasked.isEmpty && (isPeer || current.contains(node))
+            let releases = isLarge && result.unasked.isEmpty && (!keepsAll || current.contains(node))
             // A minimal holder may not list its chunks, and a small audit would wait in vain. A repair finds those.
-            let isLacking = isPeer ? isLarge && summary.chunksBelowQuorum > 0 : summary.lacking(at: node) > 0
-            guard releases || isLacking else { continue }
+            let isLacking = keepsAll ? summary.lacking(at: node) > 0 : isLarge && summary.chunksBelowQuorum > 0
+            guard releases || isLacking, mayChallenge(node) else { continue }
             let known = holder.replicas.counting + pending[node, default: PendingReleases()].copies
-            do {
-                try await settleStrays(at: holder.node, namesMax: known + Self.strangersMax, releases: releases)
-            } catch is OutOfReach {
-                return leaveUnasked(node)
+            try await reaching(node) {
+                try await self.settleStrays(at: holder.node, namesMax: known + Self.strangersMax, releases: releases)
             }
         }
     }
@@ -42,7 +40,8 @@ extension Audit {
             let unlisted = names.filter { !replicas[$0, default: []].contains { $0.node == node } }
             let known = try await context.catalog.chunks(unlisted)
             found += try await recordNeeded(Set(unlisted).sorted().compactMap { known[$0] }, at: holder)
-            if releases { try await release(strays: dispensable(unlisted, known, replicas, at: node), at: node) }
+            let strays = releases ? try await dispensable(unlisted, known, replicas, at: node) : []
+            if !strays.isEmpty { try await ReleaseChunks(context).release(strays, at: node) }
             guard !isAll, names.count == StockResponse.namesMax else { return }
             (position, count) = (names.last, count + names.count)
         }
@@ -50,7 +49,7 @@ extension Audit {
 
     /// Returns how many copies the holder proved.
     private func recordNeeded(_ chunks: [CatalogChunk], at holder: KnownNode) async throws -> Int {
-        let inStore = !context.stores.isPeer(holder.id)
+        let inStore = context.destinations[holder.id].keepsAllChunks
         // Peers count with the pieces of an erasure-coded chunk, and stores with the whole of it.
         let needed = chunks.filter {
             SurplusRule.isNeeded($0, inStore: inStore) && (inStore ? $0.piece == nil : $0.pieces == nil)
@@ -58,10 +57,8 @@ extension Audit {
         let proof = UnlistedProof(context, resealer)
         var count = 0
         for batch in ProofBatch.all(of: needed, at: holder, in: context) {
-            let proved = try await context.unlessOutOfReach { try await proof.record([batch]) }
-            guard let proved else { throw OutOfReach() }
             // A holder that names what it cannot prove must not hold up the audit.
-            guard let some = proved[holder.id] else { break }
+            guard let some = try await proof.record([batch])[holder.id] else { break }
             count += some
         }
         return count
@@ -78,23 +75,11 @@ extension Audit {
     private func ask(
         _ node: NodeID, _ wish: StockRequest.Wish, after position: ChunkID?
     ) async throws -> StockResponse.Content? {
-        let start = context.time.uptime
-        do {
-            return try await context.peers.answer(from: node, .prove, timeout: .seconds(60)) {
-                StockRequest(wish, context: $0, seed: Bytes32(), after: position).encoded
-            } accept: {
-                try? StockResponse.verified(Array($0), from: node, request: $1)
-            }?.content
-        } catch  where context.isOutOfReach(error, askedAt: start) {
-            throw OutOfReach()
-        }
-    }
-
-    private func release(strays: [ChunkID], at node: NodeID) async throws {
-        guard !strays.isEmpty else { return }
-        let releases = ReleaseChunks(context)
-        let asked: Void? = try await context.unlessOutOfReach { try await releases.release(strays, at: node) }
-        if asked == nil { throw OutOfReach() }
+        try await context.peers.answer(from: node, .prove, timeout: .seconds(60)) {
+            StockRequest(wish, context: $0, seed: Bytes32(), after: position).encoded
+        } accept: {
+            try? StockResponse.verified(Array($0), from: node, request: $1)
+        }?.content
     }
 
     /// Without those that somebody may be placing just now: a backup goes on beside this, and the node's receipt may be on its way.

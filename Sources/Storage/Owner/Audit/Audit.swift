@@ -17,11 +17,10 @@ package actor Audit {
     let rolls: RollCall
     let observer: Observer
     let progress: ProgressMeter<AuditProgress>
+    /// The destinations that this run may challenge.
     private(set) var nodes: [NodeID: KnownNode] = [:]
-    /// Nodes that are not asked any more in this run.
-    var silent: Set<NodeID> = []
-    /// Nodes that answered when this run began. One that was given up is neither here nor silent, until it is back.
-    private var present: Set<NodeID> = []
+    /// Nodes that answered this run's last liveness check. One that was given up is neither here nor silent.
+    var present: Set<NodeID> = []
     /// Of nodes that are there and let a challenge go by: asked once more at the end.
     var unanswered: [NodeID: [Replica]] = [:]
     /// Whether those that are asked now get all the time that a node may read.
@@ -33,6 +32,8 @@ package actor Audit {
     /// How nodes did in this round.
     var records: [NodeID: NodeRecord] = [:]
     var result = AuditResult()
+    /// As the client had counted them when this run was made.
+    let partialBroadcasts: Int
     private let isFromSource: Bool
     var rule: ProofRule
     /// Whether the catalog knows every chunk that the history leads to; nil until a stray makes that matter.
@@ -42,8 +43,6 @@ package actor Audit {
     static let pageSize = 384
     /// A run over what is due begins no new page after so long.
     private static let round: Duration = .seconds(60)
-    /// A look around is good for runs over what is due for so long.
-    private static let rollAge: Duration = .seconds(60)
     /// How long one node is asked one thing after the other while all others wait.
     static let asideMax: Duration = .seconds(300)
     /// A grace period that ends within a run.
@@ -56,6 +55,7 @@ package actor Audit {
         isFromSource = fromSource
         rule = ProofRule(fromSource: fromSource)
         self.context = context
+        partialBroadcasts = context.client.partialBroadcasts
         self.observer = observer
         resealer = SourceResealer(context, tree: tree)
         rolls = RollCall(context)
@@ -66,9 +66,11 @@ package actor Audit {
     package func run(
         _ scope: Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil
     ) async throws -> AuditResult {
-        let partialBroadcasts = context.partialBroadcasts
-        try await look(scope)
-        for node in try await context.catalog.nodes() + stores(in: scope) { nodes[node.id] = node }
+        let unfit = try await look(scope)
+        // A node whose key is none can answer nothing, and must not keep the others from being asked.
+        for node in try await context.catalog.nodes() + stores(in: scope) where node.agreementKey.isUsable {
+            if !unfit.contains(node.id) { nodes[node.id] = node }
+        }
         rule = ProofRule(fromSource: isFromSource, newReplicas: try await newReplicas())
         switch scope {
         case .all(let node):
@@ -91,7 +93,7 @@ package actor Audit {
         try await askAgain()
         if context.settings.grace <= Self.shortGrace { try await waitOutGrace() }
         progress.finish()
-        result.wasBrokerAway = !result.unasked.isEmpty || context.partialBroadcasts > partialBroadcasts
+        result.wasBrokerAway = wasBrokerAway
         if case .due = scope, result.challenged == 0, result.givenUp == 0 { return result }
         try await context.catalog.note(
             AuditNote(
@@ -100,13 +102,12 @@ package actor Audit {
         return result
     }
 
-    /// A bucket is downloaded only on request, or for its sample.
     private func stores(in scope: Scope) -> [KnownNode] {
         context.stores.all.filter { store in
             switch scope {
             case .all(let node) where node == store.id: true
             case .stored: true
-            case .all, .due, .sample: !store.store.site.isBucket
+            case .all, .due, .sample: !context.destinations[store.id].isBilledForProofs
             }
         }.compactMap { $0.attached?.node }
     }
@@ -129,82 +130,31 @@ package actor Audit {
     /// that are back.
     package static func isDue(_ context: OwnerContext) async throws(CatalogError) -> Bool {
         let (now, uptime) = (context.time.now, context.time.uptime)
-        let resting = context.attendance.missed(since: uptime - context.settings.retryAfter)
+        let table = context.destinations.table
+        let resting = table.nodes { $0.hasMissedCheck(since: uptime - context.settings.retryAfter) }
         let isDue = try await context.catalog.nextAudits().contains { $0.value <= now && !resting.contains($0.key) }
         if isDue { return true }
-        for disk in context.stores.attached where !disk.store.site.isBucket {
-            if try await !context.catalog.replicasDue(by: now, on: disk.id, limit: 1).isEmpty { return true }
+        for store in context.stores.attached where table[store.id].mayRead && !table[store.id].isBilledForProofs {
+            if try await !context.catalog.replicasDue(by: now, on: store.id, limit: 1).isEmpty { return true }
         }
-        let here = context.attendance.roll(since: uptime - RollCall.every * 2)?.present ?? []
-        for node in here.subtracting(context.attendance.excused(at: uptime)).sorted() {
+        guard let checked = table.checkedAt, checked >= uptime - RollCall.every * 2 else { return false }
+        for node in table.nodes(where: { $0.lastCheck.isPresent && !$0.isExcused(at: uptime) }).sorted() {
             let lost = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: 1)
             if !lost.isEmpty { return true }
         }
         return false
     }
 
-    // MARK: Who is there
-
-    /// Nodes that do not answer are asked nothing else, and nothing is prepared for them.
-    private func look(_ scope: Scope) async throws {
-        if case .stored = scope { return }
-        do {
-            try await callRoll(scope)
-        } catch  where context.isOnlyOfNetwork(error) {
-            for node in try await context.holdingNodes() { leaveUnasked(node) }
-        }
-    }
-
-    private func callRoll(_ scope: Scope) async throws {
-        var roll: Roll
-        if case .due = scope {
-            roll = try await rolls.run(atMost: Self.rollAge)
-            // Nor those that let a challenge go by a moment ago.
-            silent = context.attendance.missed(since: context.time.uptime - context.settings.retryAfter)
-        } else {
-            roll = try await rolls.run()
-        }
-        present = roll.present
-        silent.formUnion(roll.incompatible.union(roll.silent.keys))
-        take(roll)
-        try await passOver(roll.clocksOff)
-    }
-
-    /// Nodes whose clocks are off can prove nothing. Unless it may be this machine's clock, that counts as a silence: nobody
-    /// escapes challenges for ever.
-    private func passOver(_ off: [NodeID: Duration]) async throws {
-        silent.formUnion(off.keys)
-        for (node, lead) in off { result.silent[node, default: .init()].clockLead = lead }
-        guard case .agrees = context.clock.finding else { return }
-        try await note(owing: Set(off.keys))
-    }
-
-    func take(_ roll: Roll) {
-        for (node, silence) in roll.silent { result.silent[node, default: .init()].silence = silence }
-        for node in roll.unusable where roll.silent[node] != nil { result.silent[node]?.isStoreUnusable = true }
-        for (node, count) in roll.givenUp { result.silent[node, default: .init()].givenUp += count }
-        for node in roll.unasked { leaveUnasked(node) }
-    }
-
-    /// The broker is away and the node has no link: this run neither asks nor judges it any more.
-    func leaveUnasked(_ node: NodeID) {
-        silent.insert(node)
-        if !isUnasked(node) { result.unasked[node] = 0 }
-    }
-
-    func isUnasked(_ node: NodeID) -> Bool { result.unasked[node] != nil }
-
     /// What is due on a node, and then what was lost by its silence. Each node goes at its own pace for a while.
     private func auditDue(on node: NodeID) async throws {
         let end = context.time.uptime + Self.round
         var previous: ReplicaID?
-        while !silent.contains(node), context.time.uptime < end {
+        while mayChallenge(node), context.time.uptime < end {
             // Little more than one question's worth for a slow node, so that the others need not wait for long.
             let isSlow = context.proofBytes(at: node) < context.settings.auditBatchBytes
             let limit = isSlow ? max(4, context.proofBytes(at: node) >> 19) : Self.pageSize
             var page = try await context.catalog.replicasDue(by: context.time.now, on: node, limit: limit)
-            if page.isEmpty, present.contains(node), !context.attendance.excused(at: context.time.uptime).contains(node)
-            {
+            if page.isEmpty, present.contains(node), !context.destinations[node].isExcused(at: context.time.uptime) {
                 page = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: limit)
             }
             guard let first = page.first, first.id != previous else { return }
@@ -221,16 +171,18 @@ package actor Audit {
     ) async throws -> [Replica] {
         let doubled = try await otherPieces(besides: replicas.filter { !$0.state.counts }, chunks)
         func isSurplus(_ replica: Replica) -> Bool {
-            guard !replica.state.counts, context.stores.isPeer(replica.node) else { return false }
+            guard !replica.state.counts, !context.destinations[replica.node].keepsAllChunks else { return false }
             return doubled.contains(replica.id) || chunks[replica.chunk].map { $0.liveReplicas >= $0.quorum } ?? false
         }
         let surplus = replicas.filter(isSurplus)
         // Others may be about to go, and nothing is known of those that were not asked.
-        guard !surplus.isEmpty, context.attendance.leaving.isEmpty, result.unasked.isEmpty else { return replicas }
+        guard !surplus.isEmpty, context.destinations.table.leaving.isEmpty, result.unasked.isEmpty else {
+            return replicas
+        }
         try await context.catalog.letGo(surplus.map(\.id))
         let holders = Set(surplus.map(\.node))
         // The releases are on record, and the schedule repeats them.
-        _ = try await context.unlessOutOfReach { [context] in try await ReleaseChunks(context).run(at: holders) }
+        try await reaching(nil) { [context] in _ = try await ReleaseChunks(context).run(at: holders) }
         result.released += surplus.count
         return replicas.filter { !isSurplus($0) }
     }

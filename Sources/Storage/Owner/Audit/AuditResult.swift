@@ -29,8 +29,8 @@ package struct AuditResult: Sendable, Equatable {
     /// Nodes without a link while the broker was away, with the replicas that this audit would have challenged.
     package var unasked: [NodeID: Int] = [:]
     package var wasBrokerAway = false
-    /// Copies in own stores that were left out: the store is away, or a bucket that was not named.
-    package var skippedInStores: [NodeID: Int] = [:]
+    /// Own stores that were open, and let a challenge go by.
+    package var unansweredStores: Set<NodeID> = []
     /// Surplus of nodes that had been given up and came back: they may let it go.
     package var released = 0
     /// Reference copies made again from the owner's files.

@@ -46,18 +46,20 @@ struct Challenge: Sendable {
     /// nil if the holder does not respond.
     /// - Parameter isPatient: waits as long as a holder may read.
     func ask(by context: OwnerContext, isPatient: Bool) async throws -> Response? {
-        let (paces, start) = (context.paces.proving, context.time.uptime)
+        let (pace, start) = (context.destinations[node].paces.proof, context.time.uptime)
         let bytes = chunks.reduce(0) { $0 + $1.sealedSize }
         let usual = ProofPace.usualTimeout(forReading: bytes)
         // Its rate limit may still be paying for the last chunk of the challenge before.
-        let learnt = paces.isKnown(node) ? paces.allowance(for: bytes + Limits.sealedChunkSizeMax, at: node) : .zero
+        let learnt = pace.speed == nil ? .zero : pace.allowance(for: bytes + Limits.sealedChunkSizeMax)
         let timeout = isPatient ? ProofPace.longTimeout : min(usual + learnt, ProofPace.longTimeout)
         guard var response = try await send(by: context, timeout: timeout) else { return nil }
         response.took = context.time.uptime - start
         let read = response.verdicts.filter(\.wasRead).reduce(0) { $0 + $1.chunk.sealedSize }
-        let speed = paces.speed(at: node)
-        if let time = ProofPace.sampleTime(of: read, took: response.took, usualTimeout: usual, speed: speed) {
-            paces.end(paces.begin(read, at: node, now: start), at: node, now: start + time)
+        if let time = ProofPace.sampleTime(of: read, took: response.took, usualTimeout: usual, speed: pace.speed) {
+            context.destinations.measure(node) { paces in
+                let passage = paces.proof.begin(read, now: start)
+                paces.proof.end(passage, now: start + time)
+            }
         }
         return response
     }

@@ -47,9 +47,8 @@ extension Audit {
     /// Goes through all replicas in the order of their holders' disks.
     func auditAll(on node: NodeID?, only wanted: (@Sendable (ChunkID) -> Bool)?, resumes: Bool) async throws {
         let summary = try await context.catalog.summary()
-        let stores = summary.stores.map(\.holder).filter { nodes[$0.node.id] != nil }
-        let holders = (summary.byNode + stores).filter {
-            !silent.contains($0.node.id) && (node == nil || node == $0.node.id)
+        let holders = (summary.byNode + summary.stores.map(\.holder)).filter {
+            mayChallenge($0.node.id) && (node == nil || node == $0.node.id)
         }
         if wanted == nil { progress.update { $0.total = holders.reduce(0) { $0 + $1.replicas.counting } } }
         let large = holders.filter { resumes && $0.replicas.counting >= context.settings.largeFrom }.map(\.node.id)
@@ -72,7 +71,7 @@ extension Audit {
     /// Ends the alarm about earlier losses where this audit has proved everything.
     private func clear(_ losses: [String: LossRecord], of audited: Set<NodeID>) async throws(CatalogError) {
         guard !losses.isEmpty, result.suspect.count < AuditResult.suspectMax else { return }
-        let clean = audited.subtracting(silent).subtracting((result.lost + result.suspect).map(\.node))
+        let clean = audited.filter(mayChallenge).subtracting((result.lost + result.suspect).map(\.node))
         // Other work may have met a loss meanwhile.
         let now = try await context.observed(LossRecord.self)
         for node in clean.sorted().map(\.description) where losses[node] != nil && losses[node] == now[node] {

@@ -49,6 +49,6 @@ enum ProofPace {
 
 extension OwnerContext {
     func proofBytes(at node: NodeID) -> Int {
-        ProofPace.batchBytes(speed: paces.proving.speed(at: node), usual: settings.auditBatchBytes)
+        ProofPace.batchBytes(speed: destinations[node].paces.proof.speed, usual: settings.auditBatchBytes)
     }
 }

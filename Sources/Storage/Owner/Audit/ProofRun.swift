@@ -43,7 +43,7 @@ struct ProofRun: Sendable {
         while let chunks = bisection.next {
             try Task.checkCancellation()
             let part = Challenge(node: challenge.node, chunks: chunks, check: challenge.check)
-            let asked = try await context.unlessOutOfReach { try await part.ask(by: context, isPatient: isPatient) }
+            let asked = try await unlessOutOfReach { try await part.ask(by: context, isPatient: isPatient) }
             guard let response = asked ?? nil else {
                 return Unanswered(chunks: bisection.open.map(\.id), isUnasked: asked == nil)
             }

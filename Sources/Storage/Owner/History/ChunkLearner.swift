@@ -19,6 +19,9 @@ actor ChunkLearner {
     /// With `isForNews`: the chunks that it added to the catalog, and found nowhere.
     private(set) var missingNews: [ChunkID] = []
 
+    /// Own stores that did not say which chunks they have. Each is waited for only once.
+    private(set) var silentStores: [NodeID: Failure] = [:]
+
     /// - Parameter holders: those that are known to be there.
     init(_ context: OwnerContext, holders: Set<NodeID>, isForNews: Bool = false) {
         self.context = context
@@ -124,6 +127,8 @@ actor ChunkLearner {
             let held = chunk.held.count { found[$0.id] != nil || beside[$0.id] != nil || readable.contains($0.id) }
             return held < chunk.needed && !readable.contains(chunk.whole.id)
         }
+        // No answer is not "no", so only chunks that were found elsewhere can do without that store.
+        if !lost.isEmpty, let silent = silentStores.min(by: { $0.key < $1.key }) { throw silent.value }
         missing += lost.count
         if let before { missingNews += lost.map(\.whole.id).filter { before[$0] == nil } }
     }
@@ -132,13 +137,14 @@ actor ChunkLearner {
     private func inStores(_ batch: [LearntChunk]) async throws -> (replicas: [AcceptedReplica], readable: Set<ChunkID>)
     {
         var (replicas, readable) = ([AcceptedReplica](), Set<ChunkID>())
-        for store in context.stores.attached {
+        for store in context.stores.attached where silentStores[store.id] == nil {
             let pieces = store.store.role == nil ? batch.filter(\.liesInPieces).flatMap(\.held) : []
             let copies: [AcceptedReplica]
             do {
                 copies = try await StoreCopies(context).find(batch.map(\.whole) + pieces, at: store.id)
             } catch let error as FabricError where error.isSilence {
-                throw Failure.unanswered(by: store.store, error)
+                silentStores[store.id] = .unanswered(by: store.store, error)
+                continue
             }
             readable.formUnion(copies.map(\.replica.chunk))
             if store.store.role != nil { replicas += copies }

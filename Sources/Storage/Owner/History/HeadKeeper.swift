@@ -66,7 +66,7 @@ package struct HeadKeeper: Sendable {
         }
         if let rival = copies.rival { throw HistoryError(found: rival, known: head.sequence) }
         copies.stores = stores
-        copies.kept.formUnion(stores.filter(context.stores.countsTowardsQuorum))
+        copies.kept.formUnion(stores.filter { context.destinations[$0].role == .counted })
         return copies
     }
 
@@ -78,25 +78,24 @@ package struct HeadKeeper: Sendable {
         let summary = try await context.catalog.summary()
         let history = try await context.historyChunks().map(\.id)
         let replicas = try await context.catalog.replicas(of: history)
-        var kept: Set<NodeID> = []
-        for store in stores {
+        let kept = try await stores.concurrently { store -> NodeID? in
             let isComplete = summary.lacking(at: store.id) <= store.record.outOfReach
             let hasHistory = history.allSatisfy {
                 replicas[$0, default: []].contains { $0.node == store.id && $0.state.counts }
             }
-            guard hasHistory, isComplete || store.id == full else { continue }
+            guard hasHistory, isComplete || store.id == full else { return nil }
             let part = try await put(head, at: store.id, after: 0)
             if case .rival(let rival) = part { throw HistoryError(found: rival, known: head.sequence) }
             // Its old head and its old key belong together, so the key changes last.
-            guard case .kept = part, (try? await store.attached?.seal(for: context.keys)) != nil else { continue }
+            guard case .kept = part, (try? await store.attached?.seal(for: context.keys)) != nil else { return nil }
             try await context.catalog.noteHead(head.sequence, keptBy: [store.id], notBy: [])
             try await context.note(about: store.id) { record in
                 record.owner = context.keys.headKey
                 if isComplete { record.currentAt = context.time.now }
             }
-            kept.insert(store.id)
+            return store.id
         }
-        return kept
+        return Set(kept.compactMap(\.self))
     }
 
     /// Tells whoever recovers with the words of these keys that there are newer ones. No catalog has that head: it is no part of the history

@@ -67,7 +67,8 @@ package actor HistoryGuard {
 
     /// Checks only for a revert, and only the holders that have restarted since the last call.
     package func checkRestarted() async throws {
-        let restarted = context.attendance.takeRestarted().intersection(try await context.holdingNodes())
+        let restarted = context.destinations.update { $0.takeRestarted() }.intersection(
+            try await context.holdingNodes())
         guard !restarted.isEmpty else { return }
         acknowledged = try await context.catalog.acknowledgedHeads()
         try await survey.ask(restarted)
@@ -80,7 +81,9 @@ package actor HistoryGuard {
                 continue
             }
             // The listing of an own store tells exactly what it has lost.
-            if context.stores.isPeer(node), try await StoreCheck(context).suspect(reverted: node, to: head) {
+            if context.destinations[node].isJudgedBySilence,
+                try await StoreCheck(context).suspect(reverted: node, to: head)
+            {
                 hasFoundReverted = true
             }
             try await context.catalog.noteHead(sequence, keptBy: [], notBy: [node])

@@ -12,24 +12,10 @@ package struct RecoverResult: Sendable {
     package let unlearnt: Int
     /// What some head leads to could not be read, and was given up.
     package let isListLost: Bool
-    /// Holders that were connected, and did not answer.
+    /// Holders that were connected, and own stores that were not away, which did not answer.
     package var unanswered: Set<NodeID> = []
     /// Members that hold chunks for others, and were not connected.
     package var offline: Set<NodeID> = []
-}
-
-package enum RecoverError: Error, Sendable, Equatable {
-    /// No holder that answered keeps a head of this owner.
-    case noHead
-    /// No head was found, but not every holder said that it has none.
-    case unanswered(HoldersSilent)
-    /// No holder gives back the list of snapshots that the newest head leads to, or another branch's.
-    /// - Parameter readable: the newest head whose list can be read.
-    case unreadable(head: UInt64, readable: UInt64?)
-    /// A list that is there, and that this version cannot read.
-    case foreign(head: UInt64)
-    /// The owner has had other words since.
-    case replaced
 }
 
 /// Rebuilds a catalog from nothing but the owner's keys and a fabric: finds the newest valid head, checks its chain, reads
@@ -70,7 +56,7 @@ package struct Recover: Sendable {
             let (recovered, givenUp) = try await context.destinations.awaiting(here) { try await run(among: here) }
             var result = recovered
             let late = try await LateHolders(context, members: members, besides: here)
-            result.unanswered = givenUp.union(late.unanswered)
+            result.unanswered.formUnion(givenUp.union(late.unanswered))
             result.offline = members.subtracting(here).subtracting(late.connected)
             guard let head = late.unknownHead else { return result }
             guard attempts < Self.attemptsMax else { throw HistoryError(found: head, known: result.headSequence) }
@@ -105,7 +91,7 @@ package struct Recover: Sendable {
 
     private func run(among here: Set<NodeID>) async throws -> RecoverResult {
         if let note = context.clock.warning("the recovery") { observer(.note(note)) }
-        let (heads, earlier) = try await heads(expecting: here)
+        let (heads, earlier, unheard) = try await heads(expecting: here)
         guard let highest = heads.first ?? earlier.first else { throw RecoverError.noHead }
         // Whoever stole these words could have said so, too.
         if !withForgotten, heads.contains(where: { successor(to: $0.head) != nil }) { throw RecoverError.replaced }
@@ -127,27 +113,35 @@ package struct Recover: Sendable {
             throw RecoverError.foreign(head: highest.head.sequence)
         }
         let known = Set(heads.map(\.record.mark) + branches.flatMap(\.list.history) + previous(of: heads))
-        return try await rebuild(branches, without: unread, after: newest, known: known, learner: learner)
+        var result = try await rebuild(branches, without: unread, after: newest, known: known, learner: learner)
+        for store in unheard where !store.isAway {
+            observer(.note(Note(.recoveryGap, subject: "store \(store.store.name)", store.silence)))
+            result.unanswered.insert(store.id)
+        }
+        result.unanswered.formUnion(await learner.silentStores.keys)
+        return result
     }
 
     /// Every head that nodes keep, newest first. Each node's word counts once, and everybody who announced itself is waited
     /// for: one node must not hide what an honest one keeps. So is the head that this machine signed itself, if it did.
     private func heads(
         expecting here: Set<NodeID>
-    ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found]) {
+    ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found], unheard: [KnownStore]) {
         let survey = HeadSurvey(context, wantsEarlier: withForgotten)
         try await survey.askStores(withSources: true)
         try await survey.askAll(expecting: here, others: context.settings.placement.discovery * 2)
+        let unheard = context.stores.all.filter { !survey.missing(of: [$0.id]).isEmpty }
         var heads = survey.found
-        if heads.isEmpty, survey.earlier.isEmpty, let silence = survey.silence(of: here) {
-            throw RecoverError.unanswered(silence)
+        if heads.isEmpty, survey.earlier.isEmpty {
+            guard unheard.isEmpty else { throw RecoverError.storesUnread(Failure(unread: unheard)) }
+            if let silence = survey.silence(of: here) { throw RecoverError.unanswered(silence) }
         }
         if let own = try await context.catalog.head(), !heads.contains(where: { $0.record == own }),
             let head = try? CatalogHead.verified(own.bytes), !heads.isEmpty
         {
             heads.append(HeadSurvey.Found(head: head, record: own, nodes: []))
         }
-        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier)
+        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier, unheard)
     }
 
     /// One store has no other holder beside it that could have an older list.
@@ -325,40 +319,5 @@ package struct Recover: Sendable {
         try await context.vaults.join(list.ring)
         try await learner.learn(listIn: content)
         return list
-    }
-}
-
-extension RecoverError: PeerError {
-    package func explain(naming name: (NodeID) -> String?) -> Failure {
-        switch self {
-        case .noHead:
-            return Failure(
-                .notFound, "no online holder has a backup for this recovery phrase",
-                hint: "check the recovery phrase and whether it has been replaced, the broker's address, and "
-                    + "that the holders are running; if the lost machine was a member that stored with strangers, add --strangers"
-            )
-        case .unanswered(let silence):
-            return Failure(
-                .failed, "cannot look for the catalog: \(silence.message(naming: name))",
-                hint: "start the holders, or add `--wait 10m`; if the lost machine was the broker host, use "
-                    + "--listen; if it had joined by invitation, use `quloud join ADDRESS CODE --recover`; if it stored with strangers, add --strangers"
-            )
-        case .replaced:
-            return Failure(
-                .wrongKey, "this recovery phrase has been replaced by a new one",
-                hint: "use the new phrase; if it is lost, or an attacker replaced it, add --with-forgotten")
-        case .foreign(let head):
-            return Failure(
-                .failed, "this version of quloud cannot read the snapshot list of catalog head \(head)",
-                hint: "use the version of quloud that made the last backup, or a newer one; if an attacker had your "
-                    + "keys, run `quloud recover --with-forgotten --without-list`")
-        case .unreadable(let head, let readable):
-            let without =
-                readable.map { "continue from catalog head \($0) and abandon later snapshots" }
-                ?? "abandon all earlier snapshots so that new backups can be made"
-            return Failure(
-                .failed, "cannot recover: no holder returned the snapshot list of catalog head \(head)",
-                hint: "start more holders and try again; if they are gone for good, add --without-list to \(without)")
-        }
     }
 }

@@ -38,7 +38,10 @@ extension AuditReport {
     private var storeLines: [String] {
         (stores ?? []).compactMap { store in
             let name = SafeText.line(store.name)
-            guard store.state == .attached else { return "store \(name) was not checked: it is not available" }
+            guard store.state == .attached else {
+                let absence = store.isAway ? "it is \(store.state.rawValue)" : "it is not open yet"
+                return "store \(name) was not checked: \(store.problem.map(SafeText.line) ?? absence)"
+            }
             guard listedStores?.contains(store.name) == true else { return nil }
             let found =
                 store.lackingChunks == 0
@@ -55,6 +58,11 @@ extension AuditReport {
             (store.failing ?? []).filter { $0.wasRequested == true && store.state == .attached }.map {
                 "\($0.chore.title) failed in store \(store.name): \($0.problem)"
             }
+        }
+        if let unansweredStores {
+            return Failure(
+                .partly, unansweredStores.map { "store \($0) did not answer the audit" },
+                hint: "check the disk or the connection, then run `quloud audit` again")
         }
         guard unchecked.isEmpty else {
             return Failure(.partly, unchecked, hint: "remove the cause, then run `quloud audit` again")

@@ -70,7 +70,7 @@ package struct DelegateSync: Sendable {
         news.unread = Set(marks.filter(\.hasNews).map(\.number))
         guard !news.unread.isEmpty else { return news }
         var present = try await RollCall(context).run().present
-        var awaited = try await context.holdingNodes().union(context.attendance.retired)
+        var awaited = try await context.holdingNodes().union(context.destinations.nodes(where: \.isRemoved))
         let start = context.time.uptime
         for number in news.unread.sorted() where context.time.uptime - start < Self.learningMax {
             guard case .page(let page) = try await ask(.readPage(number)) else { throw failure(nil) }
@@ -99,8 +99,7 @@ package struct DelegateSync: Sendable {
         }
         try await context.catalog.apply(doubted.map { ReplicaChange($0, .hasten(to: context.time.now)) })
         let known = try await context.catalog.nodes().filter { present.contains($0.id) && $0.agreementKey.isUsable }
-        for (node, chunks) in reported.sorted(by: { $0.key < $1.key }) where !context.attendance.retired.contains(node)
-        {
+        for (node, chunks) in reported.sorted(by: { $0.key < $1.key }) where !context.destinations[node].isRemoved {
             var open = Set(chunks.map(\.id))
             if let holder = known.first(where: { $0.id == node }) {
                 let result = try await verify(chunks, at: holder)

@@ -52,8 +52,9 @@ struct RepairList: Sendable {
         let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
         return chunks.compactMap { chunk in
             let all = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
-            let holders = all.filter(context.stores.isPeer)
-            let wanted = max(1, chunk.quorum - all.count(where: context.stores.countsTowardsQuorum) + holders.count)
+            let holders = all.filter { context.destinations[$0].isInNetwork }
+            let counted = all.count { context.destinations[$0].role == .counted }
+            let wanted = max(1, chunk.quorum - counted + holders.count)
             let siblings = rebuildsPieces ? chunk.piece.flatMap { pieces[$0.chunk] } ?? [] : []
             guard !holders.isEmpty || siblings.contains(where: \.isThere) else { return nil }
             // Ending a share relies on the owner knowing every copy of the share's own chunks.

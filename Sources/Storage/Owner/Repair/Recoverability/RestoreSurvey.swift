@@ -5,7 +5,7 @@ package struct RestoreSurvey: Sendable {
     private let context: OwnerContext
     package let counter: CopyCounter
 
-    private let hasCopiesOutOfReach: Bool
+    private let hasUnusableCopies: Bool
     private var shared = RestoreOutlook.Facts()
 
     /// - Parameters:
@@ -15,10 +15,10 @@ package struct RestoreSurvey: Sendable {
         let summary = try await context.catalog.summary()
         var holders = HolderStates(summary, in: context)
         holders.offline.formUnion(gone)
-        self.context = context.local
+        self.context = context.with(context.policy.offline)
         counter = CopyCounter(self.context, holders: holders)
 
-        hasCopiesOutOfReach = (summary.byNode + summary.stores.map(\.holder)).contains {
+        hasUnusableCopies = (summary.byNode + summary.stores.map(\.holder)).contains {
             $0.replicas.suspect > 0 || $0.replicas.counting > 0 && holders.offline.contains($0.node.id)
         }
         shared.index = try await counter.historyCensus(since: head)
@@ -43,7 +43,7 @@ package struct RestoreSurvey: Sendable {
 
     /// The chunks of all snapshots, however old. Empty while every stored copy is within reach, which saves the count.
     package func censusDuringOutage() async throws -> CopyCensus {
-        guard hasCopiesOutOfReach else { return [:] }
+        guard hasUnusableCopies else { return [:] }
         return try await SnapshotTally.census(of: [], in: context, counter.holders).content
     }
 

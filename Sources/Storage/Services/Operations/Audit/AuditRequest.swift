@@ -63,6 +63,8 @@ package struct AuditRequest: Operation {
             report.stores = try await owner.storeStatuses()?.filter { one in
                 stores.contains { $0.store.name == one.name }
             }
+            let unanswered = stores.filter { result.unansweredStores.contains($0.id) }.map(\.store.name)
+            report.unansweredStores = unanswered.isEmpty ? nil : unanswered
             let listed = report.stores?.filter {
                 $0.bucket != nil && $0.state == .attached && $0.failing?.of(.listing) == nil && chosen == nil
             }
@@ -121,6 +123,8 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var stores: [StoreStatus]?
     /// Buckets that were only listed, because reading them costs money.
     package var listedStores: [String]?
+    /// Stores that stopped answering during the audit; nil if there are none.
+    package var unansweredStores: [String]?
 }
 
 package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {

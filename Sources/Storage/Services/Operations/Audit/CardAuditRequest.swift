@@ -24,7 +24,7 @@ package struct CardAuditRequest: Operation {
                 hint: "ask the owner to create one with `quloud audit --write-card FILE`")
         }
         let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
-        let outcomes = try await CardAudit(token, by: context.withoutWaiting).run()
+        let outcomes = try await CardAudit(token, by: context.with(context.policy.overLinks)).run()
         return CardReport(
             issuedAt: card.issued.milliseconds, chunks: card.chunkCount,
             holders: outcomes.sorted { $0.key < $1.key }.map { id, outcome in
