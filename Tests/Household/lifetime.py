@@ -5,6 +5,7 @@ Ada types only what an owner would. Retention, prune, audits and repair are the 
 
 import functools
 import os
+import re
 
 import lifetime_files as files
 import peers
@@ -134,6 +135,25 @@ def the_machine_is_recovered_from_the_bucket_alone(home):
 
 def the_disk_is_taken_up_without_a_second_copy(home):
     home.take_up_disk()
+
+
+def the_disk_hangs_for_a_night(home):
+    with home.disk.hung():
+        home.documents.change_one_percent(home.nas)
+        report = home.nas.json("quloud backup documents", (0, 3))[-1]
+        home.history[report["snapshot"]] = list(home.documents.versions)
+        until("the disk is unresponsive", lambda: home.state_of("usb") != "unresponsive")
+        home.nas.sudo("quloud status", 3).says("/mnt/usb has not responded")
+        home.restore_oldest_documents()
+    home.await_green()
+
+
+def the_disk_is_emptied_by_mistake(home):
+    home.nas.namespaces.shell("rm -r /mnt/usb/quloud-store")
+    until("the disk is emptied", lambda: home.state_of("usb") != "emptied")
+    hint = home.nas.sudo("quloud status", 3).says("start it again with .*")[0]
+    home.nas.sudo(re.search("`(.*?)`", hint)[1])
+    home.await_green()
 
 
 # Friends
@@ -277,6 +297,8 @@ EVENTS = [
     more_nights_pass,
     the_machine_is_recovered_from_the_bucket_alone,
     the_disk_is_taken_up_without_a_second_copy,
+    the_disk_hangs_for_a_night,
+    the_disk_is_emptied_by_mistake,
     ada_joins_three_friends,
     videos_are_erasure_coded,
     the_last_nights_pass,

@@ -59,6 +59,10 @@ class Household:
     def status(self):
         return self.nas.json("quloud status", None)[0]
 
+    def state_of(self, name):
+        store = next(store for store in self.status()["owner"]["stores"] if store["name"] == name)
+        return store["destination"]["state"]
+
     def snapshots(self, name):
         return [snapshot for snapshot in self.nas.json("quloud snapshots") if snapshot["set"] == name]
 

@@ -43,6 +43,7 @@ import Testing
         await pass(seconds: 59)
         // As a poll that the kernel answers from its cache.
         #expect(try await watchdog.run { $0.end(.success(1)) } == 1)
+        try #require(watchdog.delay.value?.cause == .busy)
         await tick()
         let error = await #expect(throws: BlobStoreError.self) { try await caller.value }
         #expect(error?.cause == .unresponsive && !call.isAwaited)

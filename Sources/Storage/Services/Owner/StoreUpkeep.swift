@@ -22,7 +22,7 @@ actor StoreUpkeep {
         let holders = context.stores.attached.compactMap(\.attached)
         let hasNew = holders.contains { new in !lastHolders.contains { $0 === new } }
         lastHolders = holders
-        let isBehind = stores.contains { !current.contains($0.id) || $0.writeFailure != nil }
+        let isBehind = stores.contains { !current.contains($0.id) || $0.status.writability.value != .writable }
         if !isBehind { backoff.reset() }
         // A running backup fills the stores itself.
         let isBusy = owner.board.work.contains { $0.kind == .backup }

@@ -91,7 +91,10 @@ struct StoreComparison: Sendable {
 
     private func lose(_ replicas: [Replica]) async throws -> Int {
         let changes = replicas.map { ReplicaChange($0, .lose(.admitted, at: context.time.now)) }
-        return changes.isEmpty ? 0 : try await context.apply(verdicts: changes).count
+        guard !changes.isEmpty else { return 0 }
+        // A store that was deleted and started again has had its alarm, and is not failing.
+        if context.stores[store.id]?.record.emptiedAt != nil { return try await context.catalog.apply(changes).count }
+        return try await context.apply(verdicts: changes).count
     }
 
     private func tell(lost count: Int) {

@@ -94,10 +94,7 @@ actor StoreSocket {
             tell(.ownStoreDetached, "it is no longer in \(site.place)")
         }
         guard found == id else { return try await noteAbsence(of: known, finding: found) }
-        if known.record.emptiedAt != nil {
-            try await context.note(about: id) { $0.emptiedAt = nil }
-            apply(.closed)
-        }
+        if status.state == .emptied { apply(.closed) }
         if let ejectedAt = known.ejectedAt, context.time.uptime - ejectedAt < Self.ejectedFor {
             guard open != nil else { return await detach(as: .ejected) }
             tell(.ownStoreDetached, "it was ejected")
@@ -178,7 +175,7 @@ actor StoreSocket {
         let fileSystem = try await medium.fileSystemID()
         let opened = try await opener.open(known.store, on: medium)
         open = opened
-        if fileSystem != known.record.fileSystem { try await context.note(about: id) { $0.fileSystem = fileSystem } }
+        try await context.note(about: id) { ($0.fileSystem, $0.emptiedAt) = (fileSystem, nil) }
         apply(.attached)
         if let obstacle = opened.0.faultyObstacle { apply(.readOnly(.unwritable(known.store, because: obstacle))) }
         context.stores.change(id) { ($0.attached, $0.ejectedAt) = (opened.0, nil) }
