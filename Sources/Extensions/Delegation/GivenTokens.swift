@@ -99,7 +99,7 @@ actor GivenTokens {
         let older = try await owner.context.catalog.repairTokens().prefix { $0.token != token }
         var earlier = older.last { $0.revokedAt == nil && $0.token.terms.delegate == token.terms.delegate }?.token
         if let id = earlier?.id, try await !rebuildsPieces(id) { earlier = nil }
-        return RecipeMaker(owner.context.forNewWork(), token: token, after: earlier, tree: owner.tree)
+        return RecipeMaker(owner.context, token: token, after: earlier, tree: owner.tree)
     }
 
     /// Includes an expired token until its delegate has told what it did.

@@ -170,7 +170,7 @@ extension SystemTests {
                 _ = try await backUp(owner, number: 1)
                 let snapshot = try await backUp(owner, number: 2)
                 owner.pass(day * 2)
-                let context = owner.context.forNewWork()
+                let context = owner.context
                 let survey = try await RewriteSurvey(
                     context, patterns: [ExcludePattern(Array("2".utf8))], in: [snapshot])
                 let rewrite = Rewrite(context, tree: owner.tree, after: survey)
@@ -280,7 +280,7 @@ extension SystemTests {
                 let intruder = try self.owner(1, in: world, catalog: stolen.copy())
                 let safe = try await replacePhrase(of: owner, by: 2, in: world)
                 try await safe.context.vaults.rotate(KeyRing.usual, takingEarlier: true)
-                _ = try await Reseal(safe.context.forNewWork(), tree: safe.tree).run(KeyRing.usual)
+                _ = try await Reseal(safe.context, tree: safe.tree).run(KeyRing.usual)
                 _ = try await safe.prune()
                 _ = try await safe.release()
                 #expect(try await intruder.restore(snapshot) == owner.original, "the lock keeps the old chunks")

@@ -25,14 +25,14 @@ extension SystemTests {
             }
 
             func keep(_ rules: LogRules = LogRules()) async throws -> Int {
-                try await LogKeeper(owner.context.forNewWork(), spool, rules).run(only: [name])
+                try await LogKeeper(owner.context, spool, rules).run(only: [name])
             }
 
             func events(_ edit: (inout LogQuery) -> Void = { _ in }) async throws -> [String] {
                 var (query, after, found) = (LogQuery(name), UInt64(0), [String]())
                 edit(&query)
                 while true {
-                    let page = try await LogReader(owner.context.forNewWork(), spool).page(
+                    let page = try await LogReader(owner.context, spool).page(
                         query, after: after, limit: 7)
                     found += page.events.map { String(decoding: $0.text, as: UTF8.self) }
                     guard !page.isEnd else { return found }
@@ -41,7 +41,7 @@ extension SystemTests {
             }
 
             func verify() async throws -> LogVerifier.Result {
-                try await LogVerifier(owner.context.forNewWork(), spool).run(name)
+                try await LogVerifier(owner.context, spool).run(name)
             }
         }
 
@@ -125,7 +125,7 @@ extension SystemTests {
                 try await old.append(texts(1...1) + ["{\"only\":\"here\"}"], at: moment)
                 // Without holders nobody can tell which of them the history has.
                 for holder in holders { holder.connection.setCut(true) }
-                try? await LogKeeper(old.owner.context.forNewWork(), old.spool, LogRules()).learn()
+                try? await LogKeeper(old.owner.context, old.spool, LogRules()).learn()
                 for holder in holders { holder.connection.setCut(false) }
                 #expect(try await old.keep() == 1)
                 #expect(try await old.events() == texts(1...3) + ["{\"only\":\"here\"}"])
@@ -195,7 +195,7 @@ extension SystemTests {
                 }
                 try await other.append(texts(11...30))
                 _ = try? await other.keep()
-                let keeper = LogKeeper(other.owner.context.forNewWork(), other.spool, LogRules())
+                let keeper = LogKeeper(other.owner.context, other.spool, LogRules())
                 try? await keeper.trim(other.name, before: world.time.now.advanced(by: .seconds(60)))
                 try await other.append(texts(6...6))
                 #expect(try await other.events() == texts(6...6))
@@ -238,7 +238,7 @@ extension SystemTests {
                 // Until they are let go.
                 try await log.append(texts(11...12))
                 _ = try await log.keep()
-                let keeper = LogKeeper(log.owner.context.forNewWork(), log.spool, LogRules())
+                let keeper = LogKeeper(log.owner.context, log.spool, LogRules())
                 try await keeper.trim(log.name, before: log.owner.context.time.now)
                 #expect(try await log.events() == [])
                 try await log.spool.doubt(log.name)

@@ -9,7 +9,7 @@ extension SystemTests {
         private let secret = testBytes(2000, seed: 9)
 
         private func remove(_ pattern: String, from owner: TestOwner) async throws {
-            let context = owner.context.forNewWork()
+            let context = owner.context
             let survey = try await RewriteSurvey(
                 context, patterns: [ExcludePattern(Array(pattern.utf8))], in: try await context.catalog.allSnapshots())
             let rewrite = Rewrite(context, tree: owner.tree, after: survey)

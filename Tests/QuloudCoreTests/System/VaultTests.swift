@@ -21,7 +21,7 @@ extension SystemTests {
             try #require(try await owner.context.vaults.all().current(name))
         }
         private func reseal(_ owner: TestOwner) async throws -> ResealResult {
-            try await Reseal(owner.context.forNewWork(), tree: owner.tree).run(KeyRing.usual)
+            try await Reseal(owner.context, tree: owner.tree).run(KeyRing.usual)
         }
         private func rotate(_ owner: TestOwner) async throws {
             try await owner.context.vaults.rotate(KeyRing.usual, takingEarlier: true)

@@ -51,7 +51,7 @@ struct OwnerBeside: Sendable {
             services.helper = running.helper(isDaemon: false)
             guard hasDaemon, let context = (try? services.owner())?.context else { return try await body(services) }
             let (faults, earlier) = (
-                context.attendance.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))
+                context.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))
             )
             faults.startKeeping()
             do {

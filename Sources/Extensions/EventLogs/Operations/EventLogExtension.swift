@@ -55,7 +55,7 @@ package struct EventLogExtension: NodeExtension {
 
     package func reseal(_ vault: String, of owner: OwnerService) async throws -> ResealResult {
         guard let logs, vault == KeyRing.usual else { return ResealResult() }
-        return try await LogKeeper(owner.context.forNewWork(), logs.spool, logs.rules).reseal()
+        return try await LogKeeper(owner.context, logs.spool, logs.rules).reseal()
     }
 
     /// The machine may stay off for long, or for good.

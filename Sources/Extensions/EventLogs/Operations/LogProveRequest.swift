@@ -15,7 +15,7 @@ package struct LogProveRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogProofReport {
         let (owner, name) = (try node.owner(), try LogName(log))
         let logs = try LogService(owner).requiredLogs()
-        let context = owner.context.forNewWork()
+        let context = owner.context
         try await LogKeeper(context, logs.spool, logs.rules).learn()
         var proof = try await EventProof(of: number, in: name, context, logs.spool)
         if proof.cosigners.isEmpty, node.isRunning {

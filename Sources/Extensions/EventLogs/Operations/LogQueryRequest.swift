@@ -26,7 +26,7 @@ package struct LogQueryRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogPageReport {
         let owner = try node.owner()
-        let context = owner.context.forNewWork()
+        let context = owner.context
         var query = LogQuery(try LogName(log))
         query.from = from.map { Timestamp(milliseconds: $0) }
         query.to = to.map { Timestamp(milliseconds: $0) }

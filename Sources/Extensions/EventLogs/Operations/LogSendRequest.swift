@@ -15,7 +15,7 @@ package struct LogSendRequest: Operation {
         let (owner, name) = (try node.owner(), try LogName(log))
         let spool = try LogService(owner).requiredLogs().spool
         // Events may get other numbers by it.
-        try await LogKeeper(owner.context.forNewWork(), spool, LogRules()).learn()
+        try await LogKeeper(owner.context, spool, LogRules()).learn()
         guard let last = try await spool.log(name)?.last else { throw LogError.unknown(name) }
         try await LogService(owner).keepLogs(only: [name], observer: OperationEvent.observer(emit))
         try await LogService(owner).requireHeadElsewhere()

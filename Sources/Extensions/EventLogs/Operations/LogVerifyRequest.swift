@@ -14,7 +14,7 @@ package struct LogVerifyRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> LogVerifyReport {
         let (owner, name) = (try node.owner(), try LogName(log))
         let logs = try LogService(owner).requiredLogs()
-        let context = owner.context.forNewWork()
+        let context = owner.context
         try await LogKeeper(context, logs.spool, logs.rules).learn()
         let (result, took) = try await owner.timed { try await LogVerifier(context, logs.spool).run(name) }
         var (damaged, damages) = (result.damaged, result.damages.map(\.failure.message))

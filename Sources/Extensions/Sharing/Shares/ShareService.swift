@@ -17,7 +17,7 @@ struct ShareService: Sendable {
         let made = try await service.taking(.backup, observer) { _ in
             try await service.history.watching {
                 let made = try await MakeShare(
-                    context.forNewWork().with(service.settings(of: snapshot)), tree: service.tree
+                    context.with(service.settings(of: snapshot)), tree: service.tree
                 ).run(
                     snapshot, wish)
                 try await service.propose([.shareMade(made.record)])
@@ -46,7 +46,7 @@ struct ShareService: Sendable {
     /// The copies go first: after an interruption the share is in the list still, and can be ended again.
     func end(_ share: ShareRecord, observer: @escaping Observer) async throws {
         _ = try await service.taking(.pruning, observer) { _ in
-            try await service.history.watching { try await EndShare(context.forNewWork()).run(share) }
+            try await service.history.watching { try await EndShare(context).run(share) }
         }
         try await service.propose([.shareEnded(share.epoch)])
         try await service.writeCustody()

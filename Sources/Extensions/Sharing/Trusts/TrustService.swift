@@ -195,7 +195,7 @@ package struct TrustService: Sendable {
 
     /// Returns whether the vault has a new list.
     private func list(_ record: TrustRecord) async throws -> Bool {
-        let lister = ListVault(context.forNewWork())
+        let lister = ListVault(context)
         let (now, omitted) = try await lister.state(of: record)
         trusts.note(omitted: omitted, of: record.vault)
         if trusts.listed(record) == now, try await listedEpoch(of: record.vault) == record.epoch { return false }

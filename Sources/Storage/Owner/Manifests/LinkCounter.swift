@@ -22,7 +22,7 @@ final class LinkCounter: Sendable {
     func clear() async { await counts.clear() }
 
     private func count(in snapshot: Snapshot) async throws -> [TreePath: Int] {
-        let reader = ManifestReader(context.forNewWork())
+        let reader = ManifestReader(context)
         var names: [TreePath: Int] = [:]
         for chunks in try await reader.root(of: snapshot).parts {
             guard let id = chunks.first?.id, !linkless.withLock({ $0.contains(id) }) else { continue }

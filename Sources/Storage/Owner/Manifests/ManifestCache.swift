@@ -13,12 +13,12 @@ final class ManifestCache: Sendable {
 
     /// For one operation, which remembers the holders that did not answer it.
     init(_ context: OwnerContext) {
-        let one = ManifestReader(context.forNewWork())
+        let one = ManifestReader(context)
         reader = { one }
     }
 
     /// For the life of a node: each load gives every holder a new chance.
-    init(lasting context: OwnerContext) { reader = { ManifestReader(context.forNewWork()) } }
+    init(lasting context: OwnerContext) { reader = { ManifestReader(context) } }
 
     func root(of snapshot: Snapshot) async throws -> ManifestRoot {
         try await roots.value(snapshot.manifest.id, size: 1) { [reader] in

@@ -208,12 +208,12 @@ package actor SnapshotBrowser {
     }
 
     private func chunk(_ ref: ChunkRef) async throws -> OpenedChunk {
-        let fetcher = ChunkFetcher(context.forNewWork())
+        let fetcher = ChunkFetcher(context)
         return try await chunks.value(ref.id, size: ref.plainSize) { try await fetcher.open(ref) }
     }
 
     private func want(_ ref: ChunkRef) async {
-        let fetcher = ChunkFetcher(context.forNewWork())
+        let fetcher = ChunkFetcher(context)
         await chunks.want(ref.id, size: ref.plainSize) { try await fetcher.open(ref) }
     }
 

@@ -13,7 +13,7 @@ package struct SnapshotShare: Sendable, Equatable {
 package struct SnapshotShares: Sendable {
     private let context: OwnerContext
 
-    package init(_ context: OwnerContext) { self.context = context.forNewWork() }
+    package init(_ context: OwnerContext) { self.context = context }
 
     /// - Parameter snapshots: in order.
     package func run(_ snapshots: [Snapshot]) async throws -> [SnapshotShare] {

@@ -31,7 +31,7 @@ package struct Drill: Sendable {
         self.wholeSizeMax = wholeSizeMax
         var settings = context.settings
         settings.usesKeptChunks = false
-        self.context = context.forNewWork().with(settings)
+        self.context = context.with(settings)
         self.tree = tree
         self.observer = observer
     }

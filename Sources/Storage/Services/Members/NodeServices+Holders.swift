@@ -17,7 +17,7 @@ extension NodeServices {
 
     /// The names of the holders that answer, but whose stores do not work; nil if there are none.
     func unusableHolders() async throws -> [String]? {
-        let unusable = try owner().context.attendance.unusable.sorted()
+        let unusable = try owner().context.destinations.nodes(where: \.isStoreUnusable).sorted()
         return unusable.isEmpty ? nil : try await names(of: unusable)
     }
 

@@ -16,7 +16,7 @@ package struct EstimateRequest: Operation {
         let result = try await Estimate(
             owner.context.with(settings), tree: task.view(of: owner.tree), observer: OperationEvent.observer(emit)
         ).run(task)
-        if let note = owner.context.attendance.space.warning(adding: result.changedBytes, with: settings) {
+        if let note = owner.context.destinations.table.spaceWarning(adding: result.changedBytes, with: settings) {
             emit(OperationEvent(note))
         }
         return EstimateReport(

@@ -31,7 +31,7 @@ package struct RewriteRequest: Operation {
     }
 
     private func rewrite(_ patterns: [ExcludePattern], of owner: OwnerService) async throws -> RewriteReport {
-        let context = owner.context.forNewWork()
+        let context = owner.context
         try await LearnSnapshots(context).run()
         let unlearnt = try await context.catalog.unlearnt().count
         guard unlearnt == 0 else { throw VaultError.unlearnt(unlearnt) }

@@ -13,7 +13,7 @@ package struct ConversionRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ConversionReport {
         let owner = try node.owner()
         try owner.requireNetwork(for: "convert")
-        let context = owner.context.forNewWork()
+        let context = owner.context
         let whole = try await ResealCost(of: vault, in: context) { owner.settings(of: $0) }
         let cost = whole.isNeeded ? whole : ResealCost()
         let online = try await Discovery(context).holders()

@@ -32,7 +32,7 @@ extension NodeServices {
     /// Runs `work`. If it could not fetch a chunk, finds out which holders are offline, so that status does not go on
     /// promising what has just failed.
     func learningFromFailures<Value>(_ work: () async throws -> Value) async throws -> Value {
-        let faults = try owner().context.attendance.faults
+        let faults = try owner().context.faults
         let before = faults.failures
         // Faults that are kept go to the daemon, which checks the holders then.
         func learn() async { if faults.failures > before, faults.all == nil { await checkHolders() } }
