@@ -29,6 +29,7 @@ import delegate
 import disasters
 import discovery
 import extensions
+import full_stores
 import getting_started
 import hardening
 import identities
@@ -73,7 +74,7 @@ STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     "store-states": store_states.story,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
-    **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
+    **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
@@ -100,7 +101,7 @@ SHORT_FORM = [
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "one-port", "broker-crash",
-    "hardening", "break-in",
+    "hardening", "break-in", "full-stores",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -1,0 +1,106 @@
+"""A disk without a free byte, a bucket at its cap, and a friend whose disk is full."""
+
+import errno
+import os
+
+import readme
+from disks import Disk
+from own_buckets import Cloud
+from own_stores import catches_up, findings, new_machine
+from s3_servers import BUCKET, Garage
+from story import eventually, expect
+
+MB = 1_000_000
+
+
+def write(machine, path, size):
+    machine.path(path).parent.mkdir(exist_ok=True)
+    machine.path(path).write_bytes(os.urandom(size))
+
+
+def back_up(machine, folder, size):
+    """Returns the id of a snapshot with one new file."""
+    write(machine, f"{folder}/file", size)
+    machine.sudo(f"quloud backup {folder}")
+    return machine.json("quloud snapshots")[-1]["id"]
+
+
+def expect_restores(machine, snapshot, file):
+    machine.sudo(f"quloud restore {snapshot} --to /srv/restored --overwrite")
+    expect(machine.path(f"/srv/restored{file}").read_bytes() == machine.path(file).read_bytes(), f"{file} comes back")
+
+
+def fill(disk):
+    """Another program takes every byte. Returns its file."""
+    filler = disk.path / "filler"
+    with open(filler, "ab", buffering=0) as file:
+        for size in 1 << 20, 1 << 10:
+            try:
+                while True:
+                    os.posix_fallocate(file.fileno(), os.fstat(file.fileno()).st_size, size)
+            except OSError as error:
+                if error.errno != errno.ENOSPC:
+                    raise
+    expect(os.statvfs(disk.path).f_bavail == 0, "the disk has no free block")
+    return filler
+
+
+def started(internet, name):
+    machine = new_machine(internet, name)
+    machine.words = readme.words_in(machine.sudo("quloud init").text)
+    readme.start(machine)
+    return machine
+
+
+def story(internet):
+    disk, nas = Disk(internet, "usb", megabytes=120), started(internet, "nas")
+    disk.plug(nas)
+    nas.sudo("quloud stores add usb /mnt/usb")
+    letters = back_up(nas, "/srv/letters", 10_000)
+
+    def a_film_that_does_not_fit_blocks_no_later_backup():
+        write(nas, "/srv/media/film", 45 * MB)
+        failed = nas.sudo("quloud backup /srv/media", 3).says("store usb is full")
+        nas.path("/srv/media/film").unlink()
+        expect_restores(nas, back_up(nas, "/srv/media", 3 * MB), "/srv/media/file")
+        failed.says("reserve")
+
+    def forget_and_prune_need_no_free_byte():
+        old = back_up(nas, "/srv/old", 20 * MB)
+        filler = fill(disk)
+        try:
+            nas.sudo(f"quloud forget {old}")
+            nas.sudo("quloud prune")
+            expect_restores(nas, letters, "/srv/letters/file")
+            nas.sudo("quloud backup /srv/old", 3).says("store usb is full")
+            expect("own_store_full" in findings(nas), "status says so")
+        finally:
+            filler.unlink()
+        eventually("the finding ends by itself", lambda: "own_store_full" not in findings(nas))
+        catches_up(nas, "usb")
+
+    def a_capped_bucket_takes_backups_after_a_forget():
+        cloud, laptop = Cloud(internet, Garage), started(internet, "laptop")
+        cloud.serve(laptop)
+        laptop.sudo(f"quloud stores add cloud s3://{BUCKET}/nas {cloud.options}")
+        kept = back_up(laptop, "/srv/letters", 10_000)
+        old = back_up(laptop, "/srv/old", 20 * MB)
+        # Below what the bucket holds, so it takes not even a catalog head.
+        cloud.server.admin(f"bucket set-quotas --max-size {19 * MB} {BUCKET}")
+        write(laptop, "/srv/new/file", 3 * MB)
+        refused = laptop.sudo("quloud backup /srv/new", 3)
+        laptop.sudo(f"quloud forget {old}")
+        laptop.sudo("quloud backup /srv/new")
+        refused.says("store cloud is full.*cap")
+        laptop.stop()
+        laptop.sudo(f"quloud --data-dir /srv/new-node recover --from s3://{BUCKET}/nas {cloud.options} --words-file -",
+                    given=" ".join(laptop.words))
+        expect_restores(laptop, f"{kept} --data-dir /srv/new-node", "/srv/letters/file")
+        cloud.stop()
+
+    yield a_film_that_does_not_fit_blocks_no_later_backup
+    yield forget_and_prune_need_no_free_byte
+    yield a_capped_bucket_takes_backups_after_a_forget
+
+
+STORIES = {"full-stores": story}
