@@ -15,26 +15,36 @@ package struct FreeSpace: Sendable {
     /// No holding's lock may be held.
     /// - Parameter isUrgent: also copies packs that are mostly alive.
     package func run(isUrgent: Bool) async throws {
+        // A copy needs space, so it may have to wait for the packs that can simply be deleted.
+        if try await !tidyAll(isUrgent: isUrgent) { _ = try await tidyAll(isUrgent: isUrgent) }
+    }
+
+    /// Returns false if some pack stays as it is for lack of space.
+    private func tidyAll(isUrgent: Bool) async throws -> Bool {
+        var hasSpace = true
         var position: PackID?
         // Nothing is deleted on the word of an index that may be damaged.
         while !context.mayLackRows, !Task.isCancelled {
             let records = try await context.index.packs(.untidy(after: position), limit: 64)
-            guard let last = records.last else { return }
+            guard let last = records.last else { break }
             position = last.pack
             for record in records {
                 do {
                     try await context.openPacks.exclusively(record.pack) {
-                        try await tidy(record.pack, isUrgent: isUrgent)
+                        try await tidy(record.pack, isUrgent: isUrgent, mayCopy: hasSpace)
                     }
+                } catch let error as BlobStoreError where error.kind == .full {
+                    hasSpace = false
                 } catch let error as BlobStoreError where error.isArchived && error.kind != .absent {
                     // It cannot be copied, which does not keep the others from being deleted.
                     context.noting(context.watch.isArchived(record.pack, error.description, at: context.time.now))
                 }
             }
         }
+        return hasSpace
     }
 
-    private func tidy(_ pack: PackID, isUrgent: Bool) async throws {
+    private func tidy(_ pack: PackID, isUrgent: Bool, mayCopy: Bool) async throws {
         guard let known = try await context.index.record(of: pack) else { return }
         if context.blobs.appends, let size = try await context.blobs.size(of: pack), size > known.length {
             // What the index does not know of must not be taken for dead.
@@ -45,7 +55,7 @@ package struct FreeSpace: Sendable {
         let live = try await context.index.holdings(in: [pack])
         guard !live.isEmpty else { return try await remove(pack) }
         if context.blobs.appends, try await punch(record, around: live) { return }
-        if isUrgent || record.deadBytes >= live.storedBytes { try await copy(live, from: pack) }
+        if mayCopy, isUrgent || record.deadBytes >= live.storedBytes { try await copy(live, from: pack) }
     }
 
     private func remove(_ pack: PackID) async throws {
