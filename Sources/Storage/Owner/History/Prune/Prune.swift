@@ -37,11 +37,7 @@ package struct Prune: Sendable {
     ///     for copies whose deletion lock a holder may have lifted.
     /// - Throws: `PruneError`, `HistoryError`, `ChunkUnavailable` when a manifest cannot be read.
     package func run(isDry: Bool = false, dropsUnfinished: Bool = false) async throws -> PruneResult {
-        let unlearnt = try await context.catalog.unlearnt().count
-        guard unlearnt == 0 else { throw PruneError.unlearnt(unlearnt) }
-        guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
-        if let name = try await unknownRecord() { throw PruneError.unknownRecord(name) }
-        try await HistoryGuard(context).check()
+        try await requireWholeHistory()
         if !isDry, let head = try await context.catalog.head() { try await spread(head) }
         var wanted = WantedChunks(context)
         try await wanted.addHistory()
@@ -50,10 +46,10 @@ package struct Prune: Sendable {
         var position = 0
         while true {
             try Task.checkCancellation()
-            var page = try await context.catalog.chunks(numberedAfter: position, limit: Self.batch)
-            if page.isEmpty, dropsUnfinished {
-                page = try await context.catalog.unfinishedChunks(numberedAfter: position, limit: Self.batch)
-            }
+            let page =
+                dropsUnfinished
+                ? try await context.catalog.allChunks(numberedAfter: position, limit: Self.batch)
+                : try await context.catalog.chunks(numberedAfter: position, limit: Self.batch)
             guard let last = page.last else { break }
             position = last.number
             let unwanted = page.filter { !wanted.contains($0.number) }
@@ -68,6 +64,15 @@ package struct Prune: Sendable {
             }
         }
         return result
+    }
+
+    /// Nothing is deleted on the word of a catalog that may not know all that is needed.
+    func requireWholeHistory() async throws {
+        let unlearnt = try await context.catalog.unlearnt().count
+        guard unlearnt == 0 else { throw PruneError.unlearnt(unlearnt) }
+        guard try await context.catalog.custody().isLearnt else { throw CustodyError.unlearnt }
+        if let name = try await unknownRecord() { throw PruneError.unknownRecord(name) }
+        try await HistoryGuard(context).check()
     }
 
     /// Chunks that came after the newest snapshot may be an interrupted backup's, but not those of event batches. A node

@@ -23,10 +23,23 @@ package struct ReleaseChunks: Sendable {
     private static let batch = 256
 
     private let isRoutine: Bool
+    private var shortage: Shortage?
+
+    /// What a `StorePrune` has found out. It holds only while that excludes other work.
+    struct Shortage: Sendable {
+        let wanted: WantedChunks
+        /// The snapshot list of the store's own head.
+        let list: Set<ChunkID>
+    }
 
     /// - Parameter isRoutine: leaves for the daily hour what was postponed.
     package init(_ context: OwnerContext, isRoutine: Bool = false) {
         (self.context, self.isRoutine) = (context, isRoutine)
+    }
+
+    init(_ context: OwnerContext, for shortage: Shortage) {
+        self.init(context)
+        self.shortage = shortage
     }
 
     /// - Parameter nodes: only these.
@@ -49,7 +62,7 @@ package struct ReleaseChunks: Sendable {
         return context.stores.ids.subtracting(current.intersection(context.stores.writable.map(\.id)))
     }
 
-    private func release(at node: NodeID) async throws -> Releases {
+    func release(at node: NodeID) async throws -> Releases {
         var sum = Releases()
         while let batch = try await context.releaseLock.releasing(context.time, { try await releaseBatch(at: node) }) {
             sum.add(batch)
@@ -104,9 +117,8 @@ package struct ReleaseChunks: Sendable {
     /// earlier. The caller holds the release lock.
     /// - Returns: what the node says of the others; `nil` when it does not answer.
     func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> [ChunkID: StandingAnswer]? {
-        let known = try await context.catalog.chunks(chunks.map(\.id))
-        let inStore = !context.stores.isPeer(node)
-        let surplus = chunks.filter { known[$0.id].map { SurplusRule.isNeeded($0, inStore: inStore) } != true }
+        let needed = try await needed(among: chunks.map(\.id), at: node)
+        let surplus = chunks.filter { !needed.contains($0.id) }
         do {
             let answers = try await NodeRequests(context).release(surplus, at: node)
             return Dictionary(zip(surplus.map(\.id), answers), uniquingKeysWith: { $1 })
@@ -114,6 +126,18 @@ package struct ReleaseChunks: Sendable {
             try Task.checkCancellation()
             return nil
         }
+    }
+
+    private func needed(among chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID> {
+        let inStore = !context.destinations[node].kind.isPeer
+        let known = try await context.catalog.chunks(chunks).values
+        let needed = known.filter { SurplusRule.isNeeded($0, inStore: inStore) }
+        guard let shortage else { return Set(needed.map(\.id)) }
+        let numbers = try await context.catalog.numbers(of: needed.map(\.id))
+        let left = needed.filter { chunk in
+            SurplusRule.isNeededInFullStore(chunk, isWanted: numbers[chunk.id].map(shortage.wanted.contains) ?? true)
+        }
+        return shortage.list.union(left.map(\.id))
     }
 
     /// What was placed there again meanwhile is taken out of the trash.

@@ -13,6 +13,9 @@ enum SurplusRule {
         inStore && chunk.piece == nil || chunk.liveReplicas < chunk.quorum
     }
 
+    /// A full store keeps only what the history needs, and the last copy of anything else that the catalog knows.
+    static func isNeededInFullStore(_ chunk: CatalogChunk, isWanted: Bool) -> Bool { isWanted || !chunk.isThere }
+
     /// Whether another node has lately proved that it has the chunk.
     static func isProved(by replicas: [Replica], at now: Timestamp) -> Bool {
         replicas.contains { $0.state == .valid && now.since($0.provenAt) < proofAge }

@@ -41,6 +41,10 @@ package struct WantedChunks: Sendable {
         for number in backup.uploads.joined() { marks.insert(number) }
         try await add(parts: backup.parts)
         try await mark(backup.chunks)
+        try await add(files: files)
+    }
+
+    mutating func add(files: [FileProgress]) async throws(CatalogError) {
         for file in files { try await mark(file.segments.map(\.chunk.id)) }
     }
 

@@ -1,0 +1,106 @@
+import QuloudCore
+
+/// Prunes one full own store, and leaves the other destinations alone: an unfinished upload may have taken weeks to
+/// reach them. The same work is excluded meanwhile as during a `Prune`.
+///
+/// It drops only the content of files. Manifests take little space, and unfinished backups and older heads lead to them.
+package struct StorePrune: Sendable {
+    private let context: OwnerContext
+    private let wanted: WantedChunks
+    private let lastUnneeded: Int
+    private static let batch = 512
+
+    /// - Parameters:
+    ///   - running: as for `Prune`.
+    ///   - retried: a backup that has just found the store full. It would upload again whatever it loses here.
+    /// - Throws: as `Prune.run`.
+    package init(_ context: OwnerContext, running: Set<String>, retried: RetriedBackup?) async throws {
+        try await Prune(context).requireWholeHistory()
+        var wanted = WantedChunks(context)
+        try await wanted.addHistory()
+        for (series, backup) in try await context.observed(UnfinishedBackup.self) where running.contains(series) {
+            try await wanted.add(backup, files: context.fileProgress(of: series))
+        }
+        if let retried { try await wanted.add(files: retried.resumedFiles(in: context)) }
+        (self.context, self.wanted, lastUnneeded) = (context, wanted, retried?.lastChunkBefore ?? .max)
+    }
+
+    /// Has the catalog count the store's unneeded copies among its pending releases.
+    package func dropCopies(at store: NodeID) async throws {
+        var position = 0
+        while position < lastUnneeded {
+            try Task.checkCancellation()
+            let page = try await context.catalog.allChunks(numberedAfter: position, limit: Self.batch)
+            guard let last = page.last else { return }
+            position = last.number
+            try await drop(
+                page.filter { $0.number <= lastUnneeded && !wanted.contains($0.number) }.map(\.id), at: store)
+        }
+    }
+
+    /// Sends the store its pending releases, also before it has the newest head: that head may need their space. A
+    /// recovery from the store then finds forgotten snapshots incomplete, and the others whole.
+    /// - Returns: how many copies it released.
+    package func release(at store: NodeID) async throws -> Int {
+        guard try await context.catalog.pendingReleases()[store] != nil else { return 0 }
+        let survey = HeadSurvey(context)
+        try await survey.ask([store])
+        // Under an earlier phrase, or without an answer, nothing tells what its head needs.
+        let owner = context.stores[store]?.record.owner ?? context.keys.headKey
+        guard owner == context.keys.headKey, survey.kept[store] != nil else { return 0 }
+        var list: [ChunkRef] = []
+        if let head = survey.found.first {
+            list = try await ChunkFetcher(context).listChunks(in: context.keys.content(of: head.record))
+        }
+        try await context.catalog.hastenReleases(at: store)
+        let shortage = ReleaseChunks.Shortage(wanted: wanted, list: Set(list.map(\.id)))
+        return try await ReleaseChunks(context, for: shortage).release(at: store).released
+    }
+
+    private func drop(_ unneeded: [ChunkID], at store: NodeID) async throws {
+        guard !unneeded.isEmpty else { return }
+        let replicas = try await context.catalog.replicas(of: unneeded)
+        let chunks = try await context.catalog.chunks(unneeded)
+        var (onlyHere, alsoElsewhere) = ([ChunkID](), [ChunkID]())
+        for chunk in unneeded.compactMap({ chunks[$0] }) where chunk.purpose == .data {
+            let holders = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
+            guard holders.contains(store) else { continue }
+            if holders.count > 1 || chunk.pieces != nil && chunk.spareNow >= 0 {
+                alsoElsewhere.append(chunk.id)
+            } else {
+                onlyHere.append(chunk.id)
+            }
+        }
+        try await context.catalog.letGo(onlyHere)
+        guard !alsoElsewhere.isEmpty else { return }
+        // The store lacks these from now on, and is not behind for it.
+        try await context.note(about: store) { [count = alsoElsewhere.count] in $0.outOfReach += count }
+        try await context.catalog.letGo(alsoElsewhere.map { ReplicaID($0, at: store) })
+    }
+}
+
+/// A backup that is tried again once space has been freed.
+package struct RetriedBackup: Sendable {
+    let series: String
+    /// The highest chunk number before it began.
+    let lastChunkBefore: Int
+    /// Whether it is to save a file, and the file still has this stamp.
+    let saves: @Sendable (SystemPath, FileStamp) async -> Bool
+
+    /// What earlier attempts have uploaded of the large files that it still has to save.
+    fileprivate func resumedFiles(in context: OwnerContext) async throws(CatalogError) -> [FileProgress] {
+        var resumed: [FileProgress] = []
+        for file in try await context.fileProgress(of: series) {
+            if let stamp = file.stamp, await saves(SystemPath().appending(file.path), stamp) { resumed.append(file) }
+        }
+        return resumed
+    }
+}
+
+extension ReleaseCatalog {
+    /// Those of snapshots first, then the unfinished ones.
+    func allChunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
+        let settled = try await chunks(numberedAfter: number, limit: limit)
+        return settled.isEmpty ? try await unfinishedChunks(numberedAfter: number, limit: limit) : settled
+    }
+}
