@@ -1,0 +1,132 @@
+import QuloudCore
+
+/// Why one destination has no space for this owner, and what the user can do about it. Errors and status take their
+/// words from here, for every kind of destination.
+package struct SpaceShortage: Sendable, Equatable {
+    package var kind: DestinationKind
+    /// Nil if it does not say, as holders up to version 0.4 do not.
+    package var limit: SpaceLimit?
+    /// Pruned data that it still stores, so that another prune would free nothing.
+    package var prunedBytes: Int64?
+    /// An own disk that other programs need too.
+    package var sharesDisk = false
+    /// How long Object Lock keeps deleted objects in an own bucket.
+    package var lock = Duration.zero
+    package var keepsVersions = false
+    /// The largest partial snapshot, which nothing forgets by itself while its backup fails.
+    package var partial: SnapshotID?
+
+    package init(_ kind: DestinationKind, limit: SpaceLimit?) { (self.kind, self.limit) = (kind, limit) }
+
+    /// Completes "NAME is full"; empty if the cause is unknown.
+    package var explanation: String {
+        guard kind != .bucket else { return ": the bucket has reached its cap" }
+        switch limit {
+        case nil: return ""
+        case .quota: return ": this node has reached its quota there"
+        case .capacity: return ": it has reached the capacity that it offers"
+        case .disk: return kind == .disk ? ": its disk has no space left" : ": its disk or bucket has no space left"
+        case .reserve:
+            guard kind == .disk else { return ": only the reserve that it keeps free is left on its disk" }
+            let size = Wording.bytes(OwnStore.reserve(sharesDisk: sharesDisk))
+            let purpose = sharesDisk ? "other programs on that disk" : "forgetting and pruning"
+            return ": only the reserve of \(size) is left, which the node keeps free for \(purpose)"
+        }
+    }
+
+    package var hint: String {
+        switch kind {
+        case .stranger:
+            "a stranger cannot be asked for more; add an own store, or back up less; pruned data counts until its "
+                + "deletion lock ends"
+        case .member: "ask its administrator to \(request); or add a holder; or \(freeingAtMember)"
+        case .disk: "free some space on the disk, or add a larger one, or \(forgetting)"
+        case .bucket: "raise the cap at the provider, or \(forgetting)\(delay)"
+        }
+    }
+
+    private var request: String {
+        switch limit {
+        case .quota: "raise your quota with `quloud quota NAME SIZE`"
+        case .capacity: "offer more with `quloud config set holder.capacity SIZE`"
+        case .reserve: "free some space on that disk, or to lower `holder.reserve_free`"
+        case .disk: "make space there"
+        case nil: "check its disk, its capacity and your quota with `quloud status`"
+        }
+    }
+
+    private var freeingAtMember: String {
+        guard let prunedBytes else {
+            return "back up less, and drop unfinished uploads with `quloud prune --unfinished`"
+        }
+        return "have them run `quloud holdings unlock NAME`, since the deletion lock keeps "
+            + "\(Wording.bytes(prunedBytes)) of pruned data there"
+    }
+
+    private var forgetting: String {
+        let first = partial.map { ", such as the partial snapshot \($0.short)" } ?? ""
+        return "back up less, or forget snapshots\(first) (under Backups in the web UI, or with `quloud snapshots` and "
+            + "`quloud forget ID`); the next backup frees their space"
+    }
+
+    private var delay: String {
+        if lock > .zero {
+            return ", but Object Lock keeps deleted data in the bucket until its lock ends, for up to "
+                + Wording.count(Int((lock * 2).components.seconds + 86_399) / 86_400, "day")
+        }
+        return keepsVersions ? ", once a lifecycle rule has removed the bucket's old versions" : ""
+    }
+}
+
+extension OwnStore {
+    /// The space that ordinary uploads leave free on a disk.
+    package static func reserve(sharesDisk: Bool) -> Int64 { sharesDisk ? 1 << 30 : 64 << 20 }
+}
+
+extension OwnerContext {
+    /// Uses no network.
+    package func shortage(at node: NodeID, limit: SpaceLimit?) async throws(CatalogError) -> SpaceShortage {
+        var shortage = SpaceShortage(destinations[node].kind, limit: limit)
+        shortage.prunedBytes = try await catalog.pendingReleases()[node]?.bytes
+        guard let known = stores[node] else { return shortage }
+        shortage.sharesDisk = known.record.sharesDisk
+        shortage.lock = .seconds(known.store.site.lockSeconds)
+        shortage.keepsVersions = known.record.traits.isVersioned
+        shortage.partial = try await catalog.allSnapshots().partial.max { $0.bytes < $1.bytes }?.id
+        return shortage
+    }
+}
+
+/// The destinations that could take a chunk have no space for it.
+package struct DestinationsFull: PeerError, Sendable, Equatable {
+    /// With the labels of peers and the names of own stores.
+    package let labels: [NodeID: String]
+    package let shortages: [NodeID: SpaceShortage]
+
+    /// Asks them why, since a refusal does not say.
+    init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
+        let profiles = await Greeting(context).ask(nodes.sorted())
+        try await StoreCheck(context).record(
+            profiles.filter { context.destinations[$0.key].kind.isPeer && $0.value.worksWith(.own) })
+        var (labels, shortages) = ([NodeID: String](), [NodeID: SpaceShortage]())
+        for node in nodes {
+            labels[node] = context.stores[node]?.store.name ?? context.destinations[node].label
+            shortages[node] = try await context.shortage(at: node, limit: profiles[node]?.store.limit)
+        }
+        (self.labels, self.shortages) = (labels, shortages)
+    }
+
+    package func explain(naming name: (NodeID) -> String?) -> Failure {
+        let named = shortages.map { node, shortage in
+            let label = labels[node] ?? ""
+            let names = shortage.kind.isPeer ? Self.names(of: [node: label], name) : ["store \(label)"]
+            return (name: names.joined(), shortage: shortage)
+        }.sorted { $0.name < $1.name }
+        let causes = named.map { "\($0.name) is full\($0.shortage.explanation)" }.joined(separator: "; ")
+        let hints = Dictionary(grouping: named, by: \.shortage.hint).map { hint, alike in
+            alike.count == named.count ? hint : "\(alike.map(\.name).joined(separator: ", ")): \(hint)"
+        }
+        let start = named.contains(where: \.shortage.kind.isPeer) ? "cannot store the data: " : ""
+        return Failure(.partly, start + causes, hint: hints.sorted().joined(separator: ". "))
+    }
+}
