@@ -63,6 +63,12 @@ package struct ExpireLeases: Sendable {
         return removed
     }
 
+    /// For a full own store. A bucket does not know how little space it has left, so nothing is left for later.
+    package func emptyTrashNow() async throws {
+        _ = try await emptyTrash(early: context.settings.trash + .seconds(1))
+        try await FreeSpace(context).run(isUrgent: true)
+    }
+
     /// The bytes that `reclaim` could free, counted until there are `enough`.
     /// - Parameter member: the tag of the only member whose chunks count.
     func reclaimable(upTo enough: Int64, of member: [UInt8]?) async throws -> Int64 {

@@ -40,7 +40,10 @@ package struct HistoryWriter: Sendable {
         package let forgotten: Set<SnapshotID>
     }
 
-    private let context: OwnerContext
+    /// Seals one chunk of the history, and sends it on its way.
+    typealias Placing = (ArraySlice<UInt8>) async throws -> ChunkRef
+
+    let context: OwnerContext
 
     package init(_ context: OwnerContext) { self.context = context }
 
@@ -67,6 +70,12 @@ package struct HistoryWriter: Sendable {
 
     /// Submits the list as it is after the change.
     func draft(_ change: Change, through stage: SealingStage) async throws -> Draft {
+        try await draft(change) {
+            try await stage.submit($0, source: [], purpose: .metadata, in: context.keys.own).value().ref
+        }
+    }
+
+    func draft(_ change: Change, placing place: Placing) async throws -> Draft {
         // Read first: what is written from now on is noticed by it.
         let previous = try await context.catalog.head()
         var snapshots = try await context.catalog.allSnapshots()
@@ -94,7 +103,7 @@ package struct HistoryWriter: Sendable {
         case .keep, .keys: break
         }
         let facts = facts(of: change, among: snapshots)
-        let custody = try await CustodyWriter(context).draft(facts) { try await place($0[...], through: stage) }
+        let custody = try await CustodyWriter(context).draft(facts) { try await place($0[...]) }
         let leaving = forgetting.union(adding.map(\.id))
         snapshots.reserveCapacity(snapshots.count + adding.count)
         snapshots.removeAll { leaving.contains($0.id) }
@@ -104,7 +113,7 @@ package struct HistoryWriter: Sendable {
             custody: custody.part)
         return Draft(
             change: change, previous: previous, adding: adding, forgetting: forgetting,
-            content: try await submit(list, to: stage), custody: custody.addition)
+            content: try await submit(list, placing: place), custody: custody.addition)
     }
 
     /// What the custody log says of a change.
@@ -133,26 +142,22 @@ package struct HistoryWriter: Sendable {
         }
     }
 
-    private func submit(_ list: SnapshotList, to stage: SealingStage) async throws -> HeadContent {
+    private func submit(_ list: SnapshotList, placing place: Placing) async throws -> HeadContent {
         let bytes = try context.listEncoder.encode(list)
         var refs: [ChunkRef] = []
         for range in list.chunkRanges(ofSize: bytes.count) {
-            refs.append(try await place(bytes[range], through: stage))
+            refs.append(try await place(bytes[range]))
         }
         guard refs.count > HeadContent.chunksMax else { return HeadContent(list: refs) }
         var index: [ChunkRef] = []
         for page in refs.pages(of: HeadContent.indexRefsMax) {
-            index.append(try await place(ChunkRef.encode(page)[...], through: stage))
+            index.append(try await place(ChunkRef.encode(page)[...]))
         }
         return HeadContent(list: index, isIndexed: true)
     }
 
-    private func place(_ part: ArraySlice<UInt8>, through stage: SealingStage) async throws -> ChunkRef {
-        try await stage.submit(part, source: [], purpose: .metadata, in: context.keys.own).value().ref
-    }
-
     /// `nil` when somebody else wrote history since the draft was begun.
-    private func sign(_ draft: Draft) async throws -> Written? {
+    func sign(_ draft: Draft) async throws -> Written? {
         let head = try HeadKeeper(context).next(after: draft.previous, content: draft.content)
         var ring: [UInt8]?
         if case .keys = draft.change { ring = try await context.vaults.sealed() }

@@ -17,13 +17,18 @@ extension OwnerService {
 
         var task = task
         task.isRereadable = source == nil
+        let retried = try await RetriedBackup(task, of: tree, in: context)
         do {
-            return try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
-                [task] observer, turn in
-                try await history.watching {
-                    try await Backup(context, tree: tree, turn: turn, stop: stop, observer: observer).run(task)
+            let result = try await makingSpace(for: retried, isRepeatable: task.isRereadable, observer) {
+                try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
+                    [task] observer, turn in
+                    try await history.watching {
+                        try await Backup(context, tree: tree, turn: turn, stop: stop, observer: observer).run(task)
+                    }
                 }
             }
+            try await relieveFullStores(observer)
+            return result
         } catch is BackupStopped {
             // It ends with all other work, so that it does not count as a failure.
             await untilCancelled()

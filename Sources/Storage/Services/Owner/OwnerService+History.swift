@@ -22,16 +22,18 @@ extension OwnerService {
     func writeHistory(
         _ change: HistoryWriter.Change, observer: @escaping Observer
     ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
-        try await changingHistory(observer) { () async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) in
-            let written = try await HistoryWriter(context).write(change)
-            return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
+        try await makingSpace(observer) {
+            try await changingHistory(observer) { () async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) in
+                let written = try await HistoryWriter(context).write(change)
+                return (written.forgotten, try await HeadKeeper(context).spread(written.head).kept.count)
+            }
         }
     }
 
     /// Returns how many of its chunks are gone for good.
     package func bringBack(_ snapshot: Snapshot, observer: @escaping Observer) async throws -> Int {
         try await taking(.history, observer) { _ in
-            let missing = try await history.watching { try await BringBack(context.forNewWork()).run(snapshot) }
+            let missing = try await history.watching { try await BringBack(context).run(snapshot) }
             try await raiseRedundancy(afterLearning: [snapshot])
             return missing
         }

@@ -8,20 +8,19 @@ extension OwnerService {
     /// From now on new data of a vault is sealed with new keys.
     /// - Parameter takingEarlier: see `Vaults.rotate`.
     package func rotate(_ vault: String, takingEarlier: Bool = false, observer: @escaping Observer) async throws {
-        try await changingHistory(observer) {
-            try await context.vaults.rotate(vault, takingEarlier: takingEarlier)
-            let written = try await HistoryWriter(context).write(.keep)
-            _ = try await HeadKeeper(context).spread(written.head)
-        }
+        try await changingHistory(observer) { try await context.vaults.rotate(vault, takingEarlier: takingEarlier) }
+        try await writeHistory(.keep, observer: observer)
     }
 
     /// Gives the owner other keys. This service has the old ones still, and is to do nothing more.
     package func changeRoot(to keys: OwnerKeys, observer: @escaping Observer) async throws -> HeadCopies {
         try requireRight()
-        return try await taking(.alone, observer) { _ in
-            let copies = try await RootChange(context.forNewWork(), to: keys).run()
-            try await announce(.rootChanged)
-            return copies
+        return try await makingSpace(observer) {
+            try await taking(.alone, observer) { _ in
+                let copies = try await RootChange(context, to: keys).run()
+                try await announce(.rootChanged)
+                return copies
+            }
         }
     }
 
@@ -30,7 +29,7 @@ extension OwnerService {
         let result = try await taking(.resealing, observer) { _ in
             try await history.watching {
                 let isAnnounced = try await context.vaults.all().current(vault)?.takesEarlier == true
-                let result = try await Reseal(context.forNewWork(), tree: tree) { settings(of: $0) }.run(vault) {
+                let result = try await Reseal(context, tree: tree) { settings(of: $0) }.run(vault) {
                     var moved = ResealResult()
                     for one in extensions.all { moved.add(try await one.reseal(vault, of: self)) }
                     return moved

@@ -38,6 +38,7 @@ extension OwnerService {
                 }
             }
         }
+        try await relieveFullStores(observer)
         tell(result, took)
         return result
     }

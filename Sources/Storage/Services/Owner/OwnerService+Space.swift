@@ -11,11 +11,36 @@ extension OwnerService {
     package func forget(
         _ snapshots: Set<SnapshotID>, observer: @escaping Observer
     ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
-        let result = try await writeHistory(.forget(snapshots), observer: observer)
+        let result: (forgotten: Set<SnapshotID>, headCopies: Int)
+        do {
+            result = try await writeHistory(.forget(snapshots), observer: observer)
+        } catch let full as DestinationsFull {
+            result = try await forget(snapshots, despite: full, observer)
+        }
         logger.tell(
             .snapshotsForgotten, "forgot \(Wording.count(result.0.count, "snapshot"))",
             [.snapshots: .integer(result.0.count)])
         return result
+    }
+
+    /// Where not even the shorter list fits, the snapshots leave the catalog first, and the list follows into their space.
+    private func forget(
+        _ snapshots: Set<SnapshotID>, despite full: DestinationsFull, _ observer: @escaping Observer
+    ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
+        guard !fullStores.isEmpty, try await context.holdingNodes().isSubset(of: context.stores.ids) else { throw full }
+        let written = try await changingHistory(observer) {
+            try await HistoryWriter(context).writeLocally(.forget(snapshots))
+        }
+        _ = try await freeSpace(in: fullStores, observer)
+        let copies = try await HeadKeeper(context).spread(written.head)
+        guard !copies.stores.isEmpty else {
+            throw Failure(
+                .partly,
+                "forgot \(Wording.count(written.forgotten.count, "snapshot")) on this machine, but a recovery would "
+                    + "not know yet: \(explain(full).message)",
+                hint: "the node writes the change as soon as there is space; \(explain(full).hint ?? "")")
+        }
+        return (written.forgotten, copies.kept.count)
     }
 
     /// - Parameter dropsUnfinished: also drops what interrupted or failed backups uploaded since the newest snapshot.
@@ -29,12 +54,14 @@ extension OwnerService {
         let (result, took) = try await timed {
             try await taking(.pruning, observer) { _ in
                 try await history.watching {
-                    try await Prune(context.forNewWork(), running: turnstile.subjects(of: .backup)).run(
+                    try await Prune(context, running: turnstile.subjects(of: .backup)).run(
                         isDry: isDry, dropsUnfinished: dropsUnfinished)
                 }
             }
         }
-        if !isDry { tell(result, took) }
+        guard !isDry else { return result }
+        tell(result, took)
+        try await relieveFullStores(observer)
         return result
     }
 

@@ -7,6 +7,11 @@ extension OwnerService {
     /// Gives the attached stores what they lack, then the head, and then lets them release what was pruned.
     package func catchUpStores(observer: @escaping Observer) async throws {
         guard !context.stores.writable.isEmpty else { return }
+        try await fillStores(observer)
+        try await relieveFullStores(observer)
+    }
+
+    func fillStores(_ observer: @escaping Observer) async throws {
         let context = await context.makingDoWithStores()
         try await takingTurns(.healing, observer) { observer, turn in
             try await history.watching {

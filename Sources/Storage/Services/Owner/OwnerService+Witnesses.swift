@@ -12,7 +12,7 @@ extension OwnerService {
             // What no holder keeps yet may be lost with this machine: witnesses would take that for a fork.
             try await !context.catalog.headKeepers().isEmpty
         else { return }
-        let round = try await AskWitnesses(context.forNewWork(), log: log).run()
+        let round = try await AskWitnesses(context, log: log).run()
         witnesses.note(newest, at: context.time.uptime)
         for evidence in round.evidence {
             let name = await peerNaming()(evidence.witness)

@@ -22,6 +22,8 @@ package struct OwnerService: Sendable {
     let turnstile = Turnstile()
     let stop = BackupStop()
     package let history = HistoryWatch()
+    /// The state of the catalog when space was last sought for a store that cannot catch up.
+    let freeingAttempts = Latest<[NodeID: FreeingAttempt]>([:])
     let witnesses = WitnessWatch()
     let friends: FriendBook
     private(set) var redundancy: RedundancyWatch

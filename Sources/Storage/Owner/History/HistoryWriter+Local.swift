@@ -1,0 +1,28 @@
+import QuloudCore
+import QuloudCrypto
+
+extension HistoryWriter {
+    /// Changes the history although no destination has space for the new list. Its chunks stay in the catalog and count
+    /// as missing, so stores get them, and only then the head, as soon as they can.
+    ///
+    /// Not for an owner with holders: they would take the head without its list.
+    package func writeLocally(_ change: Change) async throws -> Written {
+        while true {
+            try Task.checkCancellation()
+            if let written = try await sign(draft(change, placing: keepLocally)) { return written }
+        }
+    }
+
+    private func keepLocally(_ part: ArraySlice<UInt8>) async throws -> ChunkRef {
+        let vault = context.keys.own
+        let fingerprint = vault.fingerprint(of: part.withUnsafeBytes { SHA256.tree($0) })
+        let sealed = try await context.sealer(for: vault).seal(part, fingerprint: fingerprint)
+        let chunk = CatalogChunk(
+            id: sealed.id, epoch: sealed.epoch, fingerprint: fingerprint, contentKey: sealed.contentKey,
+            plainSize: sealed.plainSize, sealedSize: sealed.bytes.count, purpose: .metadata, recipe: sealed.recipe,
+            quorum: context.settings.historyCopies, createdAt: context.time.now)
+        try await context.catalog.keepSealed(sealed.bytes, of: sealed.id)
+        try await context.catalog.prepare([PreparedChunk(chunk: chunk, source: [], wasPlaced: true)])
+        return sealed.ref
+    }
+}

@@ -1,0 +1,95 @@
+import QuloudCore
+import QuloudHolder
+import QuloudOwner
+
+/// A full own store frees what it may, and the work that found it full is tried once more. Only what is left after that
+/// is an error or a finding. Holders are left alone: their deletion lock and their trash protect against an intruder.
+extension OwnerService {
+    /// The own stores that are attached, and have refused a write for lack of space.
+    var fullStores: [KnownStore] {
+        context.stores.writable.filter { context.destinations[$0.id].writability.value == .full }
+    }
+
+    /// Must not be called during other work of this service, because freeing space waits for its turn.
+    /// - Parameter isRepeatable: false for work that can only be done once. The space is then freed for the next.
+    func makingSpace<Value>(
+        for backup: RetriedBackup? = nil, isRepeatable: Bool = true, _ observer: @escaping Observer,
+        _ work: () async throws -> Value
+    ) async throws -> Value {
+        do {
+            return try await work()
+        } catch  where error is any PeerError || error is FabricError {
+            // With several destinations, the error is that of the last one to fail.
+            guard try await freeSpace(in: fullStores, for: backup, observer), isRepeatable else { throw error }
+            return try await work()
+        }
+    }
+
+    /// After work that went on without a full store: frees space in it, and gives it what it has missed.
+    func relieveFullStores(_ observer: @escaping Observer) async throws {
+        guard !fullStores.isEmpty else { return }
+        let current = try await currentStores()
+        var due: [KnownStore] = []
+        for store in fullStores where !current.contains(store.id) {
+            if try await mayHaveMoreToFree(store) { due.append(store) }
+        }
+        if try await freeSpace(in: due, observer) { try await fillStores(observer) }
+    }
+
+    /// Returns whether any space was freed. A failure is reported, and does not hide that the store is full.
+    func freeSpace(in stores: [KnownStore], for backup: RetriedBackup? = nil, _ observer: @escaping Observer)
+        async throws -> Bool
+    {
+        guard !stores.isEmpty else { return false }
+        let context = await context.makingDoWithStores()
+        do {
+            return try await taking(.pruning, observer) { observer in
+                let running = turnstile.subjects(of: .backup)
+                let prune = try await history.watching { try await StorePrune(context, running: running, retried: backup) }
+                var hasFreed = false
+                for store in stores where try await freeSpace(in: store, by: prune, context, observer) { hasFreed = true }
+                return hasFreed
+            }
+        } catch {
+            try Task.checkCancellation()
+            let names = stores.map(\.store.name).joined(separator: ", ")
+            observer(.note(Note(.ownStoreFailed, subject: "store \(names)", "cannot free space: \(explain(error).message)")))
+            return false
+        }
+    }
+
+    private func freeSpace(
+        in store: KnownStore, by prune: StorePrune, _ context: OwnerContext, _ observer: @escaping Observer
+    ) async throws -> Bool {
+        guard let holder = store.holder else { return false }
+        let filling = FillStores(context, tree: tree, observer: observer)
+        let before = try await holder.context.index.usage().storedBytes
+        try await prune.dropCopies(at: store.id)
+        // A head that leads to nothing deleted is better, so it goes first if it fits. Nothing else is worth giving a
+        // store a head before its data.
+        let isHeadDue = try await context.catalog.pendingReleases()[store.id] != nil
+        if isHeadDue { try await filling.giveHistory(to: store) }
+        _ = try await prune.release(at: store.id)
+        try await ExpireLeases(holder.context).emptyTrashNow()
+        let freed = before - (try await holder.context.index.usage().storedBytes)
+        if isHeadDue { try await filling.giveHistory(to: store) }
+        guard freed > 0 else { return false }
+        context.destinations.apply(.writeSucceeded, to: store.id)
+        let text = "it was full, so \(Wording.bytes(freed)) that no snapshot needs were deleted from it"
+        observer(.note(Note(.copiesReleased, subject: "store \(store.store.name)", text)))
+        return true
+    }
+
+    /// Finding out what is needed reads every manifest, so a store that is too small must not cause it again and again.
+    private func mayHaveMoreToFree(_ store: KnownStore) async throws(CatalogError) -> Bool {
+        let pruned = try await context.catalog.pendingReleases()[store.id]?.copies ?? 0
+        let attempt = FreeingAttempt(head: try await context.catalog.head()?.sequence, prunedCopies: pruned)
+        defer { freeingAttempts.update { $0[store.id] = attempt } }
+        return freeingAttempts.value[store.id] != attempt
+    }
+
+    struct FreeingAttempt: Sendable, Equatable {
+        let head: UInt64?
+        let prunedCopies: Int
+    }
+}
