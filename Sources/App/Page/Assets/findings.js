@@ -66,7 +66,7 @@ const REMEDIES = [
   ["backup_partial", link("Show the files", "backups/set", "name")],
   ["command_failed", link("Open the set", "backups/set", "name")],
   ["keep_ambiguous", link("Edit the set", "backups/edit", "name")],
-  ["nothing_backed_up no_snapshot", link("Open Backups", "backups")],
+  ["nothing_backed_up no_snapshot own_store_full", link("Open Backups", "backups")],
   ["backups_old", backUp, accept],
   ["source_shrunk source_replaced source_damaged dump_failed", lastGood, backUp, accept],
   ["source_skipped server_live", editSet, accept],

@@ -64,9 +64,12 @@ package struct ExpireLeases: Sendable {
     }
 
     /// For a full own store. A bucket does not know how little space it has left, so nothing is left for later.
-    package func emptyTrashNow() async throws {
+    /// Returns the bytes of the chunks that were deleted.
+    package func emptyTrashNow() async throws -> Int64 {
+        let before = try await context.index.usage().storedBytes
         _ = try await emptyTrash(early: context.settings.trash + .seconds(1))
         try await FreeSpace(context).run(isUrgent: true)
+        return before - (try await context.index.usage().storedBytes)
     }
 
     /// The bytes that `reclaim` could free, counted until there are `enough`.

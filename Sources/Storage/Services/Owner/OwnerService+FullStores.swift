@@ -61,23 +61,27 @@ extension OwnerService {
     private func freeSpace(
         in store: KnownStore, by prune: StorePrune, _ context: OwnerContext, _ observer: @escaping Observer
     ) async throws -> Bool {
-        guard let holder = store.holder else { return false }
         let filling = FillStores(context, tree: tree, observer: observer)
-        let before = try await holder.context.index.usage().storedBytes
         try await prune.dropCopies(at: store.id)
         // A head that leads to nothing deleted is better, so it goes first if it fits. Nothing else is worth giving a
         // store a head before its data.
         let isHeadDue = try await context.catalog.pendingReleases()[store.id] != nil
         if isHeadDue { try await filling.giveHistory(to: store) }
         _ = try await prune.release(at: store.id)
-        try await ExpireLeases(holder.context).emptyTrashNow()
-        let freed = before - (try await holder.context.index.usage().storedBytes)
+        let freed = try await emptyTrash(of: store)
         if isHeadDue { try await filling.giveHistory(to: store) }
         guard freed > 0 else { return false }
-        context.destinations.apply(.writeSucceeded, to: store.id)
         let text = "it was full, so \(Wording.bytes(freed)) that no snapshot needs were deleted from it"
         observer(.note(Note(.copiesReleased, subject: "store \(store.store.name)", text)))
         return true
+    }
+
+    /// Returns how many bytes it deleted. If there are any, only the next write can tell whether the store is still full.
+    func emptyTrash(of store: KnownStore) async throws -> Int64 {
+        guard let holder = store.holder?.context else { return 0 }
+        let freed = try await ExpireLeases(holder).emptyTrashNow()
+        if freed > 0 { context.destinations.apply(.writeSucceeded, to: store.id) }
+        return freed
     }
 
     /// Finding out what is needed reads every manifest, so a store that is too small must not cause it again and again.

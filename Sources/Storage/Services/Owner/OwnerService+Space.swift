@@ -69,6 +69,7 @@ extension OwnerService {
     package func release(isRoutine: Bool = false) async throws -> Releases {
         let result = try await history.watching { try await ReleaseChunks(context, isRoutine: isRoutine).run() }
         if result.released > 0 {
+            for store in fullStores { _ = try await emptyTrash(of: store) }
             logger.tell(
                 .copiesReleased,
                 "holders released \(Wording.count(result.released, "replica")) that no snapshot needs",
