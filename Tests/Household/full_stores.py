@@ -1,4 +1,4 @@
-"""A disk without a free byte, a bucket at its cap, and a friend whose disk is full."""
+"""A disk without a free byte, and a bucket at its cap."""
 
 import errno
 import os
@@ -21,8 +21,7 @@ def write(machine, path, size):
 def back_up(machine, folder, size):
     """Returns the id of a snapshot with one new file."""
     write(machine, f"{folder}/file", size)
-    machine.sudo(f"quloud backup {folder}")
-    return machine.json("quloud snapshots")[-1]["id"]
+    return machine.json(f"quloud backup {folder}")[-1]["snapshot"]
 
 
 def expect_restores(machine, snapshot, file):
@@ -30,8 +29,8 @@ def expect_restores(machine, snapshot, file):
     expect(machine.path(f"/srv/restored{file}").read_bytes() == machine.path(file).read_bytes(), f"{file} comes back")
 
 
-def fill(disk):
-    """Another program takes every byte. Returns its file."""
+def fill(disk, leaving=0):
+    """Another program takes the disk's space. Returns its file."""
     filler = disk.path / "filler"
     with open(filler, "ab", buffering=0) as file:
         for size in 1 << 20, 1 << 10:
@@ -41,7 +40,9 @@ def fill(disk):
             except OSError as error:
                 if error.errno != errno.ENOSPC:
                     raise
-    expect(os.statvfs(disk.path).f_bavail == 0, "the disk has no free block")
+        expect(os.statvfs(disk.path).f_bavail == 0, "the disk has no free block")
+        while leaving and (room := os.statvfs(disk.path)).f_bavail * room.f_frsize < leaving:
+            file.truncate(os.fstat(file.fileno()).st_size - MB)
     return filler
 
 

@@ -7,6 +7,7 @@ import functools
 import os
 import re
 
+import full_stores
 import lifetime_files as files
 import peers
 import readme
@@ -55,6 +56,18 @@ def the_data_crosses_the_limits(home):
     expect(packs >= PACKS, "there are dozens of packs")
     expect(entries > FOLDER_ENTRIES, "a folder is wide")
     expect(segments > 2 * SEGMENTS, "a file takes several records of the manifest")
+
+
+def a_film_fills_the_disk(home):
+    nas = home.nas
+    filler = full_stores.fill(home.disk, leaving=100 * full_stores.MB)
+    full_stores.write(nas, "/srv/films/film", 60 * full_stores.MB)
+    nas.sudo("quloud backup /srv/films", 3).says("store usb is full")
+    nas.path("/srv/films/film").unlink()
+    photo = full_stores.back_up(nas, "/srv/films", 3 * full_stores.MB)
+    nas.sudo(f"quloud forget {photo}")
+    filler.unlink()
+    home.await_green()
 
 
 def the_first_nights_pass(home):
@@ -287,6 +300,7 @@ def the_machine_is_recovered_from_the_disk_alone(home):
 EVENTS = [
     ada_backs_up_to_a_disk,
     the_data_crosses_the_limits,
+    a_film_fills_the_disk,
     the_first_nights_pass,
     the_catalog_is_lost_and_recovered_from_the_disk,
     ada_repairs_and_adds_her_receipts,

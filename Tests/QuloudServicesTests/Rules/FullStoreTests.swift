@@ -1,0 +1,163 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudHolder
+import QuloudPresentation
+import QuloudTestKit
+import QuloudTestTraits
+import Testing
+
+@testable import QuloudOwner
+@testable import QuloudServices
+
+/// An own store with space for 4 MB.
+@Suite(.virtualTime) struct FullStoreTests {
+    private struct Small {
+        let home: Home
+        let place: InMemoryStorePlace
+        let id: NodeID
+
+        var context: OwnerContext { get async throws { try await home.node().owner().context } }
+
+        /// Uploads data as a backup does that never gets to its snapshot.
+        func leaveUnfinished(_ count: Int) async throws -> [ChunkID] {
+            let context = try await context
+            let run = try await PlacingRun(
+                context, vault: try await context.vaults.current(KeyRing.usual),
+                progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
+            return try await run.placing {
+                var chunks: [ChunkID] = []
+                for number in 0..<count / 500_000 {
+                    let bytes = testBytes(500_000, seed: 100 + UInt64(number))
+                    chunks.append(try await run.stage.submit(bytes[...], source: [], purpose: .data).value().ref.id)
+                }
+                return chunks
+            }.0
+        }
+
+        /// Takes every byte, the reserve too.
+        func fill() async throws -> PackID {
+            let pack = PackID(Bytes32())
+            let batch = place.blobs.batch(into: pack, isNew: true)
+            let free = try await place.blobs.room().freeBytes
+            try await batch.write([UInt8](repeating: 0, count: Int(free))[...], at: 0)
+            try await batch.commit()
+            return pack
+        }
+
+        func backUp(_ folder: String, _ count: Int, seed: UInt64) async throws -> SnapshotID {
+            home.tree.write("\(folder)/file", testBytes(count, seed: seed))
+            return try await home.node().owner().backup(BackupTask([Array(folder.utf8)])) { _ in }.snapshot.id
+        }
+    }
+
+    private func withStore(isBucket: Bool, holders: Int = 0, _ body: (Small) async throws -> Void) async throws {
+        try await Home.with(holders: holders) { home in
+            (home.settings.isAlone, home.sets) = (holders == 0, [])
+            let reserve = isBucket ? 0 : OwnStore.reserve(sharesDisk: false)
+            let place = InMemoryStorePlace(isBucket: isBucket, totalBytes: reserve + 4_000_000)
+            let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
+            let store = OwnStore("small", id: try NodeKeys(secret: secret).id, at: StoreSite(isBucket ? "s3://b" : "/b"))
+            let context = try await home.node().owner().context
+            let key = try StoreKeyFile(.init(secret: secret, name: "small"), for: context.keys)
+            place.change { ($0.id, $0.files) = (store.id, [StoreKeyFile.name: key.bytes]) }
+            let ports = StorePorts { _ in
+                place.medium()
+            } openIndex: { _ in
+                StoreIndex(InMemoryChunkIndex(), .new, complete: {}, close: { _ in })
+            } keepIndexes: { _ in
+            } sharesDisk: { _ in
+                false
+            }
+            let keeper = StoreKeeper(context, ports: ports, isDaemon: false, mayWrite: true) { _ in }
+            try await keeper.configure([store])
+            await context.stores.lookAgain.value()
+            try await body(Small(home: home, place: place, id: store.id))
+            await keeper.close()
+        }
+    }
+
+    @Test(arguments: [false, true]) func anUnfinishedUploadMakesWayForTheNextBackup(isBucket: Bool) async throws {
+        try await withStore(isBucket: isBucket) { small in
+            let letters = try await small.backUp("/letters", 100_000, seed: 1)
+            _ = try await small.leaveUnfinished(3_000_000)
+            _ = try await small.backUp("/photos", 2_000_000, seed: 2)
+            #expect(try await small.home.restored() == ["/photos/file": testBytes(2_000_000, seed: 2)])
+            #expect(try await small.home.restored(letters.description) == ["/letters/file": testBytes(100_000)])
+            #expect(try await small.home.alarms().isEmpty)
+        }
+    }
+
+    @Test(arguments: [false, true]) func aBackupThatIsTooLargeNamesTheLimitAndCostsNoSnapshot(isBucket: Bool)
+        async throws
+    {
+        try await withStore(isBucket: isBucket) { small in
+            _ = try await small.backUp("/letters", 1_000_000, seed: 1)
+            for _ in 0..<2 {
+                let full = await #expect(throws: DestinationsFull.self) {
+                    try await small.backUp("/films", 5_000_000, seed: 2)
+                }
+                let cause = isBucket ? "the bucket has reached its cap" : "only the reserve of 64.0 MiB is left"
+                #expect(full?.failure.message.hasPrefix("store small is full: \(cause)") == true)
+            }
+            #expect(try await small.home.alarms().contains { $0.name == .ownStoreFull })
+            #expect(try await small.home.restored() == ["/letters/file": testBytes(1_000_000)])
+        }
+    }
+
+    @Test func aFriendKeepsTheUploadThatAFullStoreDrops() async throws {
+        try await withStore(isBucket: false, holders: 1) { small in
+            let unfinished = try await small.leaveUnfinished(3_000_000)
+            _ = try await small.backUp("/photos", 2_000_000, seed: 2)
+            let owner = try await small.home.node().owner()
+            try await owner.catchUpStores { _ in }
+            let replicas = try await small.home.catalog.replicas(of: unfinished)
+            #expect(unfinished.allSatisfy { replicas[$0]?.map(\.node) == [small.home.holders[0].keys.id] })
+            #expect(try await small.home.catalog.pendingReleases().isEmpty)
+            #expect(try await owner.currentStores() == [small.id] && owner.fullStores.isEmpty)
+        }
+    }
+
+    @Test(arguments: [false, true]) func forgettingNeedsNoFreeByte(isBucket: Bool) async throws {
+        try await withStore(isBucket: isBucket) { small in
+            let letters = try await small.backUp("/letters", 100_000, seed: 1)
+            let films = try await small.backUp("/films", 2_000_000, seed: 2)
+            // The list of the store's head stays, so it must not share a pack with all that can go.
+            try await small.home.node().owner().writeHistory(.annotate([letters]) { $0.tags = ["kept"] }) { _ in }
+            _ = try await small.fill()
+            try await small.home.perform(ForgetRequest(snapshots: [films.description]))
+            try await small.home.perform(PruneRequest())
+            #expect(try await small.place.blobs.room().freeBytes > 1_000_000)
+            #expect(try await small.context.storesWithNewestHead() == [small.id])
+            #expect(try await small.home.snapshots() == [letters.description])
+            #expect(try await small.home.restored() == ["/letters/file": testBytes(100_000)])
+        }
+    }
+
+    @Test func aForgetThatFreesNothingReachesTheStoreOnceItHasSpace() async throws {
+        try await withStore(isBucket: true) { small in
+            let first = try await small.backUp("/letters", 100_000, seed: 1)
+            _ = try await small.backUp("/letters", 100_000, seed: 1)
+            let filler = try await small.fill()
+            let failure = await #expect(throws: Failure.self) {
+                try await small.home.perform(ForgetRequest(snapshots: [first.description]))
+            }
+            #expect(failure?.message.hasPrefix("forgot 1 snapshot on this machine") == true)
+            #expect(try await small.context.storesWithNewestHead().isEmpty)
+            try await small.place.blobs.remove([filler])
+            try await small.home.node().owner().catchUpStores { _ in }
+            #expect(try await small.context.storesWithNewestHead() == [small.id])
+            #expect(try await small.home.alarms().isEmpty)
+        }
+    }
+
+    @Test func onlyAFullQuotaCallsForMoreQuota() {
+        for limit in SpaceLimit.allCases {
+            let shortage = SpaceShortage(.member, limit: limit)
+            #expect(shortage.hint.contains("quloud quota") == (limit == .quota) && !shortage.explanation.isEmpty)
+        }
+        #expect(SpaceShortage(.member, limit: nil).explanation.isEmpty)
+        var locked = SpaceShortage(.bucket, limit: .disk)
+        locked.lock = .seconds(30 * 86_400)
+        #expect(locked.hint.contains("Object Lock") && locked.hint.contains("60 days"))
+    }
+}
