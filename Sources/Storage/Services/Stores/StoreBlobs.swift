@@ -1,18 +1,15 @@
 import QuloudCore
 
-/// The packs of an own store as its holder sees them. It keeps a store that is only read unchanged, and remembers why a
-/// write failed.
+/// The packs of an own store as its holder sees them. It keeps a store that is only read unchanged.
 struct StoreBlobs: BlobStore {
     let medium: any StoreMedium
     let isReadOnly: Bool
-    /// The last few in a row.
-    let failures = Latest<[BlobStoreError]>([])
     private var base: any BlobStore { medium.blobs }
 
     var appends: Bool { false }
 
     func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
-        Batch(base: isReadOnly ? nil : base.batch(into: pack, isNew: isNew), failures: failures)
+        isReadOnly ? RefusedBatch() : base.batch(into: pack, isNew: isNew)
     }
 
     func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
@@ -31,7 +28,7 @@ struct StoreBlobs: BlobStore {
         if !isReadOnly { try await base.quarantine(pack) }
     }
 
-    /// A bucket is not asked: it has no answer, and bills the question.
+    /// A bucket is not asked: it has no answer, and bills the question. Only a refused write shows its cap.
     func room() async throws(BlobStoreError) -> DiskRoom {
         medium is any BucketMedium ? DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60) : try await base.room()
     }
@@ -40,25 +37,10 @@ struct StoreBlobs: BlobStore {
         try await base.packs(after: pack, limit: limit)
     }
 
-    private struct Batch: BlobBatch {
-        let base: (any BlobBatch)?
-        let failures: Latest<[BlobStoreError]>
+    private struct RefusedBatch: BlobBatch {
+        private static let refusal = BlobStoreError(.failed, "the store is open for reading only")
 
-        func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) async throws(BlobStoreError) {
-            try await noting { (batch) async throws(BlobStoreError) in try await batch.write(bytes, at: offset) }
-        }
-
-        func commit() async throws(BlobStoreError) {
-            try await noting { (batch) async throws(BlobStoreError) in try await batch.commit() }
-            failures.set([])
-        }
-
-        private func noting(_ work: (any BlobBatch) async throws(BlobStoreError) -> Void) async throws(BlobStoreError) {
-            guard let base else { throw BlobStoreError(.failed, "the store is open for reading only") }
-            do { try await work(base) } catch {
-                failures.update { $0 = $0.suffix(2) + [error] }
-                throw error
-            }
-        }
+        func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) throws(BlobStoreError) { throw Self.refusal }
+        func commit() throws(BlobStoreError) { throw Self.refusal }
     }
 }

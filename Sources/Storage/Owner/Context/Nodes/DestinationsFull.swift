@@ -89,6 +89,8 @@ extension OwnerContext {
         var shortage = SpaceShortage(destinations[node].kind, limit: limit)
         shortage.prunedBytes = try await catalog.pendingReleases()[node]?.bytes
         guard let known = stores[node] else { return shortage }
+        // Nothing else limits an own store before its disk does.
+        shortage.limit = limit ?? .reserve
         shortage.sharesDisk = known.record.sharesDisk
         shortage.lock = .seconds(known.store.site.lockSeconds)
         shortage.keepsVersions = known.record.traits.isVersioned
