@@ -45,7 +45,7 @@ extension SystemTests {
                 other.tree.write("/home/file", SeededEntropy(seed: 2).bytes(3 << 20))
                 // Just expired: the holder's clock may be wrong, so nothing goes yet.
                 world.time.pass(Self.day * 181)
-                await #expect(throws: HoldersFull.self) { try await other.backup() }
+                await #expect(throws: DestinationsFull.self) { try await other.backup() }
                 #expect(try await old.isSubset(of: holder.holdings().map(\.key)))
 
                 world.time.pass(Self.day * 7)

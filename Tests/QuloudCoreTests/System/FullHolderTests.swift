@@ -17,8 +17,9 @@ extension SystemTests {
                 let first = try await owner.backup(["/home/kept"]).snapshot
                 let needed = Set(try await holder.holdings().map(\.key))
                 owner.tree.write("/home/large", SeededEntropy(seed: 1).bytes(7 << 20))
-                let full = await #expect(throws: HoldersFull.self) { try await owner.backup() }
-                #expect(full?.holders == [holder.id: "holder 1"])
+                let full = await #expect(throws: DestinationsFull.self) { try await owner.backup() }
+                #expect(full?.shortages[holder.id]?.limit == .quota)
+                #expect(full?.labels == [holder.id: "holder 1"])
                 #expect(owner.context.destinations[holder.id].state == .full)
 
                 #expect(try await owner.prune().chunks == 0)
@@ -26,7 +27,7 @@ extension SystemTests {
                 // The owner's keys alone do not lift the deletion lock.
                 #expect(try await owner.release().released == 0)
                 #expect(
-                    try await HoldersFull([holder.id], in: owner.context).explain { _ in nil }.hint?.contains("unlock")
+                    try await DestinationsFull([holder.id], in: owner.context).explain { _ in nil }.hint?.contains("unlock")
                         == true)
                 let member = try #require(try await MemberHoldings.all(in: holder.context).first)
                 #expect(member.isFull)
@@ -49,7 +50,7 @@ extension SystemTests {
                 _ = try await RollCall(owner.context).run()
                 holder.cheat.withLock { $0 = nil }
                 owner.tree.write("/home/large", SeededEntropy(seed: 1).bytes(7 << 20))
-                await #expect(throws: HoldersFull.self) { try await owner.backup() }
+                await #expect(throws: DestinationsFull.self) { try await owner.backup() }
             }
         }
 

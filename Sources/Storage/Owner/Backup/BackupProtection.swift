@@ -26,7 +26,7 @@ struct BackupProtection: Sendable {
     func complete(_ snapshot: Snapshot, _ head: HeadRecord, after placement: PlacementSummary) async throws -> Result {
         try await RaiseRedundancy(context).run([snapshot])
         try await RaiseRedundancy(context).runForHistory()
-        if context.stores.writable.contains(where: { $0.writeFailure == nil }) {
+        if context.stores.writable.contains(where: { $0.status.writability.value == .writable }) {
             try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
         }
         var result = try await assess(snapshot, head)

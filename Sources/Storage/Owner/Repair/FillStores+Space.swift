@@ -1,9 +1,10 @@
 import QuloudCore
 
 extension FillStores {
-    /// A full store may release pruned chunks once it has a head that does not lead to them.
-    func releaseSpace(at store: KnownStore) async throws {
-        guard try await context.catalog.pendingReleases()[store.id] != nil, let head = try await context.catalog.head()
+    /// Gives a full store the newest head before its data, out of its reserve: its own head leads to pruned chunks. If
+    /// not even that fits, the store keeps its head.
+    package func giveHistory(to store: KnownStore) async throws {
+        guard let head = try await context.catalog.head(), try await !context.storesWithNewestHead().contains(store.id)
         else { return }
         let history = try await context.catalog.chunks(context.historyChunks().map(\.id)).values.sorted {
             $0.id < $1.id
@@ -15,9 +16,27 @@ extension FillStores {
                     try await run.upload(chunk.id, stores: Placer.Order(whole: chunk, sealed))
                 }
             }
-        } catch  where StoreWriteFailure(error, at: store.store) != nil {
+        } catch  where context.noteFailedWrite(error, at: store.store) != nil {
             return
         }
         _ = try await HeadKeeper(context).giveToStores(head, full: store.id)
+    }
+
+    /// Whether a store that lacks nothing is still full. A bucket tells that only by refusing a write.
+    func isStillFull(_ store: KnownStore) async throws -> Bool {
+        guard store.status.writability.value == .full else { return false }
+        guard store.status.kind == .disk else { return true }
+        return try await !Discovery(context).ask(store.id, missedAfter: nil).takesChunks
+    }
+
+    /// What a store that has gone without some chunks is to get. It may have dropped the others for lack of space, and
+    /// would fill up with them again. Nil for everything.
+    func wantedChunks(for store: KnownStore) async throws -> WantedChunks? {
+        guard store.record.outOfReach > 0, try await context.catalog.unlearnt().isEmpty,
+            try await context.catalog.custody().isLearnt
+        else { return nil }
+        var wanted = WantedChunks(context)
+        do { try await wanted.addHistory() } catch is ChunkUnavailable { return nil }
+        return wanted
     }
 }

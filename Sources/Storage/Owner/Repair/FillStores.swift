@@ -16,7 +16,7 @@ package struct FillStores: Sendable {
         slices = Slices(context, turn: turn)
     }
 
-    /// Returns how many copies were written. A store that fails keeps its `writeFailure`, and holds up no other.
+    /// Returns how many copies were written. A store that fails is marked in the table, and holds up no other.
     @discardableResult
     package func run() async throws -> Int {
         var written = 0
@@ -25,12 +25,10 @@ package struct FillStores: Sendable {
         for store in stores.filter({ !$0.store.site.isBucket }) + stores.filter(\.store.site.isBucket) {
             do {
                 written += try await fill(store)
-                context.stores.change(store.id) { $0.writeFailure = nil }
+                if try await !isStillFull(store) { context.destinations.apply(.writeSucceeded, to: store.id) }
             } catch {
                 try Task.checkCancellation()
-                guard let failure = StoreWriteFailure(error, at: store.store) else { throw error }
-                context.stores.change(store.id) { $0.writeFailure = failure }
-                if failure.isFull { try await releaseSpace(at: store) }
+                guard context.noteFailedWrite(error, at: store.store) != nil else { throw error }
             }
         }
         if let head = try await context.catalog.head() { _ = try await HeadKeeper(context).giveToStores(head) }
@@ -43,13 +41,19 @@ package struct FillStores: Sendable {
             return 0
         }
         let outOfReach = Latest(0)
+        let wanted = try await wantedChunks(for: store)
+        let head = try await context.catalog.head()?.sequence
         let written = try await upload(to: store) { run, supply in
             for start in stride(from: 0, through: try await context.catalog.lastChunkNumber(), by: Self.stretch) {
-                let missed = try await order(start..<start + Self.stretch, for: store, in: run, supply)
+                let missed = try await order(start..<start + Self.stretch, wanted, for: store, in: run, supply)
                 outOfReach.update { $0 += missed }
             }
         }
         try await context.note(about: store.id) { $0.outOfReach = outOfReach.value }
+        // A snapshot that was made between two slices may need what was left out.
+        if wanted != nil, try await context.catalog.head()?.sequence != head {
+            return try await written + fill(context.stores[store.id] ?? store)
+        }
         if written > 0 {
             let text = "wrote \(Wording.count(written, "chunk")) that it lacked"
             observer(.note(Note(.ownStoreCaughtUp, subject: "store \(store.store.name)", text)))
@@ -57,8 +61,8 @@ package struct FillStores: Sendable {
         return written
     }
 
-    /// Returns how many of them could not be had.
-    private func order(_ numbers: Range<Int>, for store: KnownStore, in run: UploadRun, _ supply: ChunkSupply)
+    /// Returns how many of them could not be had, or are not wanted.
+    private func order(_ numbers: Range<Int>, _ wanted: WantedChunks?, for store: KnownStore, in run: UploadRun, _ supply: ChunkSupply)
         async throws
         -> Int
     {
@@ -67,7 +71,12 @@ package struct FillStores: Sendable {
         // Other work may change the rest of the stretch between two slices.
         while hasYielded {
             hasYielded = false
-            let page = try await lacking(numbers, at: store).filter { !missed.contains($0.id) }
+            let lacking = try await lacking(numbers, at: store)
+            if let wanted {
+                let known = try await context.catalog.numbers(of: lacking.filter { $0.purpose == .data }.map(\.id))
+                missed.formUnion(known.filter { !wanted.contains($0.value) }.keys)
+            }
+            let page = lacking.filter { !missed.contains($0.id) }
             await supply.expect(page)
             for chunk in page {
                 try Task.checkCancellation()

@@ -13,24 +13,36 @@ package struct FullHolder: Codable, Sendable, Equatable, NamedNode {
     package var isNeeded: Bool
     /// Pruned data that the holder has not released yet; nil if there is none.
     package var prunedBytes: Int64?
+    /// "quota", "capacity", "reserve" or "disk"; nil if the holder does not say.
+    package var limit: String?
+
+    package var shortage: SpaceShortage {
+        let kind: DestinationKind = name?.hasPrefix(Strangers.namePrefix) == true ? .stranger : .member
+        var shortage = SpaceShortage(kind, limit: SpaceLimit.allCases.first { "\($0)" == limit })
+        shortage.prunedBytes = prunedBytes
+        return shortage
+    }
 }
 
 extension OwnerService {
     /// From the holders' last answers to this process. Uses no network.
     package func fullHolders() async throws -> [FullHolder] {
-        let holders = context.attendance.space.holders
+        let holders = context.destinations.table.records.filter { $0.value.kind.isPeer && $0.value.freeBytes != nil }
         let stored = try await context.catalog.summary().byNode
-        let pruned = try await context.catalog.pendingReleases()
-        return holders.sorted { $0.key < $1.key }.compactMap { node, holder in
-            let used = stored.first { $0.node.id == node }?.sealedBytes ?? 0
-            guard stored.first(where: { $0.node.id == node })?.profile?.store.condition ?? .working == .working else {
-                return nil
-            }
-            guard holder.isFull || holder.freeBytes < used / 9 else { return nil }
-            let others = holders.count { $0.key != node && !$0.value.isFull }
-            return FullHolder(
-                node: node.description, label: holder.label, freeBytes: holder.freeBytes, isFull: holder.isFull,
-                isNeeded: others < context.settings.places, prunedBytes: pruned[node]?.bytes)
+        var full: [FullHolder] = []
+        for (node, record) in holders.sorted(by: { $0.key < $1.key }) {
+            let saved = stored.first { $0.node.id == node }
+            let (free, isFull) = (record.freeBytes ?? 0, record.writability.value == .full)
+            guard saved?.profile?.store.condition ?? .working == .working else { continue }
+            guard isFull || free < (saved?.sealedBytes ?? 0) / 9 else { continue }
+            let others = holders.count { $0.key != node && $0.value.writability.value != .full }
+            let shortage = try await context.shortage(at: node, limit: saved?.profile?.store.limit)
+            full.append(
+                FullHolder(
+                    node: node.description, label: record.label, freeBytes: free, isFull: isFull,
+                    isNeeded: others < context.settings.places, prunedBytes: shortage.prunedBytes,
+                    limit: shortage.limit.map { "\($0)" }))
         }
+        return full
     }
 }

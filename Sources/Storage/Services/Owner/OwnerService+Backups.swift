@@ -13,7 +13,7 @@ extension OwnerService {
         observer: @escaping Observer
     ) async throws -> BackupResult {
         let tree = source ?? task.view(of: tree)
-        let context = await (settings.map(context.with) ?? context).makingDoWithStores()
+        let context = await workContext(with: settings)
 
         var task = task
         task.isRereadable = source == nil
@@ -50,7 +50,7 @@ extension OwnerService {
         accounts: AccountMap = AccountMap()
     ) async throws -> RestoreProgress {
         try requireStore()
-        let context = await context.makingDoWithStores()
+        let context = await workContext()
         let (result, took) = try await timed {
             try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
                 try await Restore(

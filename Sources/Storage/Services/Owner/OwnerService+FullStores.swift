@@ -7,7 +7,7 @@ import QuloudOwner
 extension OwnerService {
     /// The own stores that are attached, and have refused a write for lack of space.
     var fullStores: [KnownStore] {
-        context.stores.writable.filter { context.destinations[$0.id].writability.value == .full }
+        context.stores.writable.filter { $0.status.writability.value == .full }
     }
 
     /// Must not be called during other work of this service, because freeing space waits for its turn.
@@ -41,7 +41,7 @@ extension OwnerService {
         async throws -> Bool
     {
         guard !stores.isEmpty else { return false }
-        let context = await context.makingDoWithStores()
+        let context = await workContext()
         do {
             return try await taking(.pruning, observer) { observer in
                 let running = turnstile.subjects(of: .backup)

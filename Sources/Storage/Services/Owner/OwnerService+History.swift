@@ -64,7 +64,7 @@ extension OwnerService {
 
     /// - Parameter forReading: while the broker is away, the linked holders will do.
     package func compareHistory(forReading: Bool = false) async throws {
-        let context = forReading ? await context.makingDoWithStores().withoutWaiting : context
+        let context = forReading ? await context.with(workContext().policy.overLinks) : context
         try await history.watching { try await HistoryGuard(context).check() }
     }
 

@@ -13,11 +13,11 @@ extension OwnerService {
         _ scope: Audit.Scope, only wanted: (@Sendable (ChunkID) -> Bool)? = nil, fromSource: Bool = false,
         observer: @escaping Observer
     ) async throws -> AuditResult {
-        let context = await context.makingDoWithStores()
+        let context = await workContext()
         let (result, took) = try await timed {
             try await taking(.audit, observer) { observer in
                 try await checking(.audit) {
-                    try await Audit(context.withoutWaiting, tree: tree, fromSource: fromSource, observer: observer)
+                    try await Audit(context.with(context.policy.overLinks), tree: tree, fromSource: fromSource, observer: observer)
                         .run(scope, only: wanted)
                 }
             }
@@ -83,7 +83,7 @@ extension OwnerService {
 
     /// Whether holders that are leaving have something of this owner's yet.
     func hasCopiesToMove() async throws -> Bool {
-        let leaving = Set(context.attendance.leaving.keys)
+        let leaving = Set(context.destinations.table.leaving.keys)
         guard !leaving.isEmpty else { return false }
         let holding = try await Set(context.catalog.nextAudits().keys).union(context.catalog.pendingReleases().keys)
         return !leaving.isDisjoint(with: holding)

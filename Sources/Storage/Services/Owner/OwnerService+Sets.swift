@@ -61,7 +61,7 @@ extension OwnerService {
             emit(.note(NoteReport(isWarning: true, text: "cannot keep the list of files that failed: \(error)")))
         }
         // Older snapshots stay until the new one can take their place, which it cannot from a disk that is carried away.
-        guard !context.isExporting, report.spareHolders ?? 0 >= 0, report.isOnlyInStores != true,
+        guard context.policy.exportDisk == nil, report.spareHolders ?? 0 >= 0, report.isOnlyInStores != true,
             let set = sets.current(set)
         else { return report }
         let gone = try await forgetByRule(of: set, observer: OperationEvent.observer(emit)).gone

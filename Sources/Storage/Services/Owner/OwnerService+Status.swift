@@ -4,7 +4,7 @@ import QuloudOwner
 extension OwnerService {
     /// Whether the holders were asked since this node started. Right after its start, it waits some seconds for that.
     func hasCheckedHolders() async throws -> Bool {
-        let check = context.attendance.firstCheck
+        let check = context.destinations.firstCheck
         guard check.current == nil, try await !context.holdingNodes().isEmpty else { return true }
         let patience = startedAt + .seconds(10) - context.time.uptime
         guard patience > .zero else { return false }
@@ -24,7 +24,7 @@ extension OwnerService {
             headCopies: try await context.catalog.headKeepers().count, audit: try await context.catalog.lastAudit(),
             next: try await context.catalog.nextAuditDue(),
             quorum: context.settings.copies, historyProblem: history.problem, clock: context.clock,
-            broker: context.broker, grace: context.settings.grace, leaving: context.attendance.leaving,
+            broker: context.broker, grace: context.settings.grace, leaving: context.destinations.table.leaving,
             sets: sets.reports(among: try await context.catalog.snapshots(), now: context.time.now),
             drills: drills, drillWithin: context.settings.drillWithin,
             hold: background.hold)
@@ -49,13 +49,13 @@ extension OwnerService {
         for one in extensions.all { try await one.add(to: &status, of: self) }
 
         let proving = try await FullAudit.progress(in: context)
-        let seen = context.attendance.sightings.lastSeen
         let destinations = context.destinations.table.recalling(summary)
         for (index, holder) in status.holders.enumerated() {
             guard let node = NodeID(hex: holder.node) else { continue }
             status.holders[index].destination = DestinationStatus(destinations[node])
             status.holders[index].proving = proving[node].map { OwnerStatus.Proving(share: $0) }
-            status.holders[index].lastSeen = max(holder.lastSeen, seen[node]?.milliseconds ?? 0)
+            let seen = destinations[node].sighting?.lastSeen
+            status.holders[index].lastSeen = max(holder.lastSeen, seen?.milliseconds ?? 0)
         }
         if plan.audits {
             let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }

@@ -12,7 +12,7 @@ extension OwnerService {
     }
 
     func fillStores(_ observer: @escaping Observer) async throws {
-        let context = await context.makingDoWithStores()
+        let context = await workContext()
         try await takingTurns(.healing, observer) { observer, turn in
             try await history.watching {
                 try await HistoryGuard(context).check()

@@ -56,7 +56,7 @@ package struct OwnerService: Sendable {
         self.plan = plan
         startedAt = context.time.uptime
         redundancy = RedundancyWatch(context.settings, sets.all)
-        context.attendance.expectReconnects(until: context.time.uptime + plan.reconnectTime)
+        context.destinations.update { $0.reconnectsUntil = context.time.uptime + plan.reconnectTime }
         self.extensions = extensions
         browser = SnapshotBrowser(context)
         self.board = board ?? WorkBoard(context.time)
@@ -69,13 +69,19 @@ package struct OwnerService: Sendable {
         _ settings: OwnerSettings, tree: any SourceTree, folders: OwnFolders, plan: OwnerSchedule.Plan
     ) -> OwnerService {
         var service = self
-        service.context = context.reconfigured(settings.covering(sets.all))
+        service.context = context.with(settings.covering(sets.all))
         service.browser = SnapshotBrowser(service.context)
         service.tree = tree
         service.folders = folders
         service.plan = plan
         service.redundancy = redundancy.renewed(for: service)
         return service
+    }
+
+    /// The context for work that own stores can do by themselves.
+    func workContext(with settings: OwnerSettings? = nil) async -> OwnerContext {
+        let context = settings.map { context.with($0) } ?? context
+        return await context.with(context.client.policyWithStores())
     }
 
     /// To change anything, which a machine that only reads does not have.

@@ -122,16 +122,17 @@ extension KnownStore {
 
     private var failure: Failure? { status.mayRead ? nil : status.cause }
 
-    package var writeFailure: StoreWriteFailure? {
+    package var writeFailure: WriteFailure? {
         get {
             let writability = status.writability
             guard writability.value == .full || writability.value == .failing else { return nil }
-            let reason = writability.cause?.message.split(separator: ": ", maxSplits: 1).last.map(String.init)
-            return StoreWriteFailure(name: store.name, reason: writability.value == .full ? nil : reason)
+            return WriteFailure(isFull: writability.value == .full, failure: writability.cause ?? noSpaceFailure)
         }
-        set {
-            guard let newValue else { return destinations.apply(.writeSucceeded, to: id) }
-            destinations.apply(newValue.isFull ? .full(newValue.failure) : .writeFailed(newValue.failure), to: id)
-        }
+        set { if newValue == nil { destinations.apply(.writeSucceeded, to: id) } }
+    }
+
+    package struct WriteFailure: Equatable {
+        package let isFull: Bool
+        package let failure: Failure
     }
 }

@@ -13,6 +13,8 @@ package struct SpaceShortage: Sendable, Equatable {
     /// How long Object Lock keeps deleted objects in an own bucket.
     package var lock = Duration.zero
     package var keepsVersions = false
+    /// The disk of an export, which takes a member's place.
+    package var isExport = false
     /// The largest partial snapshot, which nothing forgets by itself while its backup fails.
     package var partial: SnapshotID?
 
@@ -35,7 +37,8 @@ package struct SpaceShortage: Sendable, Equatable {
     }
 
     package var hint: String {
-        switch kind {
+        guard !isExport else { return "free some space on the disk, or export to a larger one" }
+        return switch kind {
         case .stranger:
             "a stranger cannot be asked for more; add an own store, or back up less; pruned data counts until its "
                 + "deletion lock ends"
@@ -83,17 +86,33 @@ extension OwnStore {
     package static func reserve(sharesDisk: Bool) -> Int64 { sharesDisk ? 1 << 30 : 64 << 20 }
 }
 
+extension KnownStore {
+    /// For a write that the disk or the bucket itself has refused.
+    package var noSpaceFailure: Failure {
+        let shortage = shortage(.disk)
+        return Failure(.partly, "store \(store.name) is full\(shortage.explanation)", hint: shortage.hint)
+    }
+
+    fileprivate func shortage(_ limit: SpaceLimit) -> SpaceShortage {
+        var shortage = SpaceShortage(status.kind, limit: limit)
+        shortage.sharesDisk = record.sharesDisk
+        shortage.lock = .seconds(store.site.lockSeconds)
+        shortage.keepsVersions = record.traits.isVersioned
+        return shortage
+    }
+}
+
 extension OwnerContext {
     /// Uses no network.
     package func shortage(at node: NodeID, limit: SpaceLimit?) async throws(CatalogError) -> SpaceShortage {
-        var shortage = SpaceShortage(destinations[node].kind, limit: limit)
-        shortage.prunedBytes = try await catalog.pendingReleases()[node]?.bytes
-        guard let known = stores[node] else { return shortage }
+        guard let known = stores[node] else {
+            var shortage = SpaceShortage(destinations[node].kind, limit: limit)
+            shortage.prunedBytes = try await catalog.pendingReleases()[node]?.bytes
+            shortage.isExport = policy.exportDisk?.node == node
+            return shortage
+        }
         // Nothing else limits an own store before its disk does.
-        shortage.limit = limit ?? .reserve
-        shortage.sharesDisk = known.record.sharesDisk
-        shortage.lock = .seconds(known.store.site.lockSeconds)
-        shortage.keepsVersions = known.record.traits.isVersioned
+        var shortage = known.shortage(limit ?? .reserve)
         shortage.partial = try await catalog.allSnapshots().partial.max { $0.bytes < $1.bytes }?.id
         return shortage
     }

@@ -1,21 +1,12 @@
 import QuloudCore
 
-/// An own store did not take what it was sent.
-package struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
-    package let name: String
-    /// Nil if it is full.
-    package let reason: String?
+/// An own store did not take what it was sent, for another reason than space.
+struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
+    let name: String
+    let reason: String
 
-    package var isFull: Bool { reason == nil }
-
-    package var failure: Failure {
-        guard let reason else {
-            return Failure(
-                .partly, "store \(name) is full",
-                hint: "free space on it, or add a larger one, or run `quloud forget` and `quloud prune --unfinished`, "
-                    + "which need about 8 MiB on it")
-        }
-        return Failure(
+    var failure: Failure {
+        Failure(
             .partly, "cannot write to store \(name): \(reason)",
             hint: "check it; the node keeps trying, and `quloud repair` tries now")
     }

@@ -109,7 +109,7 @@ actor CandidateSearch {
     private func fallBackOnFullHolders() async throws {
         let releasing = try await context.catalog.pendingReleases()
         let usable = full.filter { triesFull && ($0.freeBytes > 0 || releasing[$0.node] != nil) }
-        guard usable.count >= least else { throw try await HoldersFull(Set(full.map(\.node)), in: context) }
+        guard usable.count >= least else { throw try await DestinationsFull(Set(full.map(\.node)), in: context) }
         candidates = Candidates(needsLittle: true)
         candidates.update(with: usable)
     }

@@ -39,39 +39,6 @@ extension Placer {
     /// recorded would use up the quota and could not be pruned.
     func stopIfOutOfSpace() async throws {
         guard isOutOfSpace, !flights.values.contains(where: \.isPublished) else { return }
-        throw try await HoldersFull(refusing, in: context)
+        throw try await DestinationsFull(refusing, in: context)
     }
 }
-
-/// The holders that could take a chunk have no space for it.
-package struct HoldersFull: Error, Sendable, Equatable {
-    /// With their labels.
-    package let holders: [NodeID: String]
-    /// They still store data that was pruned, so another prune would free nothing.
-    private let havePrunedData: Bool
-
-    init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
-        havePrunedData = try await context.catalog.pendingReleases().keys.contains(where: nodes.contains)
-        let known = context.attendance.space.holders
-        holders = Dictionary(uniqueKeysWithValues: nodes.map { ($0, known[$0]?.label ?? "") })
-    }
-
-    /// - Parameter name: what the user calls a member, if anything.
-    package func explain(naming name: (NodeID) -> String?) -> Failure {
-        let names = Self.names(of: holders, name)
-        let freeing =
-            havePrunedData
-            ? "to run `quloud holdings unlock NAME`, since the deletion lock keeps pruned data there"
-            : "back up less and run `quloud prune --unfinished` to drop the partial upload"
-        let areStrangers = holders.keys.allSatisfy { name($0)?.hasPrefix(Strangers.namePrefix) == true }
-        let strangers =
-            "wait until more space is offered, or back up less; pruned data counts until its deletion lock ends"
-        return Failure(
-            .partly, "cannot store the data: \(Wording.subject(names)) full",
-            hint: areStrangers
-                ? strangers
-                : "ask the holder's operator to raise your quota with `quloud quota` and try again, or \(freeing)")
-    }
-}
-
-extension HoldersFull: PeerError {}

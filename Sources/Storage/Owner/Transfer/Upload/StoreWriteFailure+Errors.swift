@@ -1,16 +1,22 @@
 import QuloudCore
 
-extension StoreWriteFailure {
-    /// Nil for an error that is not the store's.
-    init?(_ error: any Error, at store: OwnStore) {
-        name = store.name
+extension OwnerContext {
+    /// Records in the table why a store did not take an upload, and returns that as the error to report. Nil for an
+    /// error that is not the store's.
+    func noteFailedWrite(_ error: any Error, at store: OwnStore) -> (any Error)? {
+        let reason: String
         switch error {
+        case let full as DestinationsFull:
+            destinations.apply(.full(full.failure), to: store.id)
+            return full
         case let known as StoreWriteFailure: reason = known.reason
         case let stall as UploadStalled: reason = "it has not confirmed any data for \(stall.length)"
-        case is HoldersFull: reason = nil
         case let error as FabricError: reason = error.description
         case is NoHolders: reason = "it is no longer there"
         default: return nil
         }
+        let error = StoreWriteFailure(name: store.name, reason: reason)
+        destinations.apply(.writeFailed(error.failure), to: store.id)
+        return error
     }
 }

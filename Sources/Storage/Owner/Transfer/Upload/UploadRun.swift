@@ -146,7 +146,7 @@ final class UploadRun: Sendable {
             if purpose == .history {
                 _ = try await holder.usingReserve { try await self.watched(number) }
             } else if case let summary = try await watched(number), summary.replicas > 0, summary.failed == 0 {
-                context.stores.change(store.id) { $0.writeFailure = nil }
+                context.destinations.apply(.writeSucceeded, to: store.id)
             }
         } catch {
             try Task.checkCancellation()
@@ -164,8 +164,7 @@ final class UploadRun: Sendable {
             peerFailure.set(error)
             return error
         }
-        guard let failure = StoreWriteFailure(error, at: store.store) else { throw error }
-        context.stores.change(store.id) { $0.writeFailure = failure }
+        guard let failure = context.noteFailedWrite(error, at: store.store) else { throw error }
         return failure
     }
 
@@ -174,7 +173,7 @@ final class UploadRun: Sendable {
         switch error {
         case is NoHolders: "no holder is online to accept data"
         case is TooFewHolders: "too few holders are online for erasure coding"
-        case is HoldersFull: "the holders are full"
+        case is DestinationsFull: "the holders are full"
         case let stall as UploadStalled: "no holder has confirmed any data for \(stall.length)"
         case let error as FabricError: error.kind == .unreachable ? "the broker is unreachable" : error.description
         default: nil

@@ -36,6 +36,7 @@ package struct PruneRequest: Operation {
         if dropsUnfinished == true, releases.released > 0 { _ = try await owner.lookAround() }
         let catalog = owner.context.catalog
         let pending = try await catalog.pendingReleases()
+        if !isDry { await warn(ofUnusable: Set(pending.keys).union(owner.context.stores.ids), owner, emit) }
         let labels = Dictionary(try await catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
         return PruneReport(
             isDry: isDry, isAlone: owner.context.settings.isAlone ? true : nil, chunks: result.chunks,
@@ -48,6 +49,18 @@ package struct PruneRequest: Operation {
                     name: owner.context.stores[node]?.store.name ?? friends.name(of: node))
             }, released: releases.released, guardSeconds: owner.context.settings.guardFor.inSeconds,
             seconds: took.inSeconds)
+    }
+
+    /// A destination that is merely away needs no warning.
+    private func warn(ofUnusable nodes: Set<NodeID>, _ owner: OwnerService, _ emit: Emit) async {
+        let name = await owner.peerNaming()
+        for node in nodes.sorted() {
+            let record = owner.context.destinations[node]
+            guard !record.mayRead, record.state != .away else { continue }
+            let cause = record.cause?.message ?? "it does not respond"
+            let text = "it keeps pruned data until it works again: \(cause)"
+            emit(.note(NoteReport(isWarning: true, subject: name(node), text: text)))
+        }
     }
 }
 
