@@ -27,7 +27,8 @@ extension SystemTests {
                 // The owner's keys alone do not lift the deletion lock.
                 #expect(try await owner.release().released == 0)
                 #expect(
-                    try await DestinationsFull([holder.id], in: owner.context).explain { _ in nil }.hint?.contains("unlock")
+                    try await DestinationsFull([holder.id], in: owner.context).explain { _ in nil }.hint?.contains(
+                        "unlock")
                         == true)
                 let member = try #require(try await MemberHoldings.all(in: holder.context).first)
                 #expect(member.isFull)

@@ -56,7 +56,8 @@ import Testing
             let reserve = isBucket ? 0 : OwnStore.reserve(sharesDisk: false)
             let place = InMemoryStorePlace(isBucket: isBucket, totalBytes: reserve + 4_000_000)
             let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
-            let store = OwnStore("small", id: try NodeKeys(secret: secret).id, at: StoreSite(isBucket ? "s3://b" : "/b"))
+            let store = OwnStore(
+                "small", id: try NodeKeys(secret: secret).id, at: StoreSite(isBucket ? "s3://b" : "/b"))
             let context = try await home.node().owner().context
             let key = try StoreKeyFile(.init(secret: secret, name: "small"), for: context.keys)
             place.change { ($0.id, $0.files) = (store.id, [StoreKeyFile.name: key.bytes]) }

@@ -41,8 +41,8 @@ package struct FillStores: Sendable {
             return 0
         }
         let outOfReach = Latest(0)
+        // A backup that ends between two slices fills the store with what it needs itself.
         let wanted = try await wantedChunks(for: store)
-        let head = try await context.catalog.head()?.sequence
         let written = try await upload(to: store) { run, supply in
             for start in stride(from: 0, through: try await context.catalog.lastChunkNumber(), by: Self.stretch) {
                 let missed = try await order(start..<start + Self.stretch, wanted, for: store, in: run, supply)
@@ -50,10 +50,6 @@ package struct FillStores: Sendable {
             }
         }
         try await context.note(about: store.id) { $0.outOfReach = outOfReach.value }
-        // A snapshot that was made between two slices may need what was left out.
-        if wanted != nil, try await context.catalog.head()?.sequence != head {
-            return try await written + fill(context.stores[store.id] ?? store)
-        }
         if written > 0 {
             let text = "wrote \(Wording.count(written, "chunk")) that it lacked"
             observer(.note(Note(.ownStoreCaughtUp, subject: "store \(store.store.name)", text)))
@@ -62,7 +58,9 @@ package struct FillStores: Sendable {
     }
 
     /// Returns how many of them could not be had, or are not wanted.
-    private func order(_ numbers: Range<Int>, _ wanted: WantedChunks?, for store: KnownStore, in run: UploadRun, _ supply: ChunkSupply)
+    private func order(
+        _ numbers: Range<Int>, _ wanted: WantedChunks?, for store: KnownStore, in run: UploadRun, _ supply: ChunkSupply
+    )
         async throws
         -> Int
     {

@@ -45,15 +45,20 @@ extension OwnerService {
         do {
             return try await taking(.pruning, observer) { observer in
                 let running = turnstile.subjects(of: .backup)
-                let prune = try await history.watching { try await StorePrune(context, running: running, retried: backup) }
+                let prune = try await history.watching {
+                    try await StorePrune(context, running: running, retried: backup)
+                }
                 var hasFreed = false
-                for store in stores where try await freeSpace(in: store, by: prune, context, observer) { hasFreed = true }
+                for store in stores where try await freeSpace(in: store, by: prune, context, observer) {
+                    hasFreed = true
+                }
                 return hasFreed
             }
         } catch {
             try Task.checkCancellation()
             let names = stores.map(\.store.name).joined(separator: ", ")
-            observer(.note(Note(.ownStoreFailed, subject: "store \(names)", "cannot free space: \(explain(error).message)")))
+            observer(
+                .note(Note(.ownStoreFailed, subject: "store \(names)", "cannot free space: \(explain(error).message)")))
             return false
         }
     }

@@ -17,8 +17,10 @@ extension OwnerService {
         let (result, took) = try await timed {
             try await taking(.audit, observer) { observer in
                 try await checking(.audit) {
-                    try await Audit(context.with(context.policy.overLinks), tree: tree, fromSource: fromSource, observer: observer)
-                        .run(scope, only: wanted)
+                    try await Audit(
+                        context.with(context.policy.overLinks), tree: tree, fromSource: fromSource, observer: observer
+                    )
+                    .run(scope, only: wanted)
                 }
             }
         }

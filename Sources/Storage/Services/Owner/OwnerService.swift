@@ -80,8 +80,8 @@ package struct OwnerService: Sendable {
 
     /// The context for work that own stores can do by themselves.
     func workContext(with settings: OwnerSettings? = nil) async -> OwnerContext {
-        let context = settings.map { context.with($0) } ?? context
-        return await context.with(context.client.policyWithStores())
+        let base = settings.map { context.with($0) } ?? context
+        return await base.with(base.client.policyWithStores())
     }
 
     /// To change anything, which a machine that only reads does not have.
