@@ -44,6 +44,15 @@ package final class DirectoryLock: Sendable {
         }
     }
 
+    /// Writes the file again, durably. Returns whether that worked. Blocks.
+    func rewrite() -> Bool {
+        do throws(Errno) {
+            try file.write(Array("\(getpid())\n".utf8))
+            try file.sync()
+            return true
+        } catch { return false }
+    }
+
     /// Gives the lock up. The file stays: removing it would let two processes lock two files of one name.
     package func close() {
         guard isHeld.exchange(false, ordering: .relaxed) else { return }

@@ -18,17 +18,21 @@ struct HolderSubject: CrashSubject {
 
     func prepare(_ folder: String) async throws { _ = try await open(folder) }
 
-    func open(_ folder: String) async throws -> HolderContext {
+    func open(_ folder: String) async throws -> HolderContext { try await host(in: folder).context }
+
+    private func host(in folder: String) async throws -> HolderHost {
         let blobs = try await FileBlobStore.open(Array("\(folder)/blobs".utf8))
         let index = try await SQLiteChunkIndex.open(at: "\(folder)/index")
         try await index.checkIntegrity()
         var settings = HolderSettings()
         settings.packBlobs = 5
-        return HolderContext(
+        let medium = HolderMedium(blobs: punches ? blobs : WithoutHoles(wrapped: blobs), heads: index)
+        let context = HolderContext(
             keys: try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: 1, count: 32))), index: index,
-            heads: index, blobs: punches ? blobs : WithoutHoles(wrapped: blobs),
+            heads: medium.heads, blobs: medium.blobs,
             fabric: SimulatedFabric(time: SystemTime()).holder(), time: SystemTime(), entropy: SystemEntropy(),
             settings: settings, isOwn: { _ in false }, note: { _ in })
+        return HolderHost(StoreIndex(index, .mayLackRows, complete: {}, close: { _ in }), medium, context)
     }
 
     static func bytes(_ key: UInt64) -> [UInt8] { Array(repeating: UInt8(key), count: 900 + Int(key) * 2500) }
@@ -79,8 +83,9 @@ struct HolderSubject: CrashSubject {
     }
 
     func recover(_ folder: String) async throws -> CrashLedger.Values {
-        let context = try await open(folder)
-        _ = try await RebuildIndex(context).run()
+        let host = try await host(in: folder)
+        let context = host.context
+        try await host.completeIndex()
         try await FreeSpace(context).run(isUrgent: true)
         var found: CrashLedger.Values = [:]
         let holdings = try await context.index.holdings(after: nil, limit: 100)

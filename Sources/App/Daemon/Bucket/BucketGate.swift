@@ -1,13 +1,12 @@
 import QuloudCore
 import QuloudHolder
-import QuloudS3
 import Synchronization
 
 /// The holder's view of a bucket: a circuit breaker that `BucketUpkeep` operates. While the bucket is unusable, every
 /// call fails at once, so neither peers nor `quloud status` wait for timeouts.
 final class BucketGate: MeteredStore {
     private struct State {
-        var store: Result<BucketBlobStore, BlobStoreError>
+        var outage: BlobStoreError?
         /// Stops new chunks but not reads, as with a full bucket or a read-only key.
         var writeFailure: BlobStoreError?
         var alarm = Promise<Void>()
@@ -17,21 +16,22 @@ final class BucketGate: MeteredStore {
     }
 
     let budget: ReadBudget
+    private let medium: any StoreMedium
     private let state: Mutex<State>
-
     private let time: any TimeSource
 
-    init(place: String, budget: ReadBudget, time: any TimeSource) {
+    init(_ medium: any StoreMedium, place: String, budget: ReadBudget, time: any TimeSource) {
+        self.medium = medium
         self.budget = budget
         self.time = time
-        state = Mutex(State(store: .failure(BlobStoreError(.absent, "still connecting to \(place)"))))
+        state = Mutex(State(outage: BlobStoreError(.absent, "still connecting to \(place)")))
     }
 
-    func set(_ store: Result<BucketBlobStore, BlobStoreError>) {
+    func set(outage: BlobStoreError?) {
         state.withLock { state in
-            state.store = store
+            state.outage = outage
             // An outage explains them.
-            if case .failure = store { (state.failures, state.retries) = ([], [:]) }
+            if outage != nil { (state.failures, state.retries) = ([], [:]) }
         }
     }
 
@@ -42,7 +42,7 @@ final class BucketGate: MeteredStore {
         set { state.withLock { $0.writeFailure = newValue } }
     }
 
-    var isReadable: Bool { state.withLock { (try? $0.store.get()) != nil } }
+    var isReadable: Bool { state.withLock { $0.outage == nil } }
 
     /// A promise that the next failed call fulfils.
     func nextFailure() -> Promise<Void> {
@@ -52,16 +52,16 @@ final class BucketGate: MeteredStore {
     }
 
     func using<Value>(
-        toWrite isWrite: Bool = false, _ body: (BucketBlobStore) async throws -> Value
+        toWrite isWrite: Bool = false, _ body: (any BlobStore) async throws -> Value
     ) async throws(BlobStoreError) -> Value {
-        let store = try state.withLock { $0.store }.get()
+        if let outage = state.withLock(\.outage) { throw outage }
         do {
-            return try await body(store)
+            return try await body(medium.blobs)
         } catch {
             let failure = error as? BlobStoreError ?? BlobStoreError(.absent, ConfiguredBucket.explain(error))
             // An archived pack says nothing about the bucket.
             guard !Task.isCancelled, !failure.isArchived || failure.kind == .absent else { throw failure }
-            if isWrite { writeFailure = BlobStoreError(.absent, failure.description) }
+            if isWrite { writeFailure = BlobStoreError(failure.kind == .full ? .full : .absent, failure.description) }
             state.withLock { $0.alarm }.fulfil(.success(()))
             throw failure
         }
@@ -69,7 +69,7 @@ final class BucketGate: MeteredStore {
 
     /// After a failure, fails at once for a growing time.
     private func doing<Value>(
-        _ chore: StoreChore, _ body: (BucketBlobStore) async throws -> Value
+        _ chore: StoreChore, _ body: (any BlobStore) async throws -> Value
     ) async throws(BlobStoreError) -> Value {
         let (failure, retry) = state.withLock { ($0.failures.of(chore), $0.retries[chore]) }
         if let failure, let retry, time.uptime < retry { throw BlobStoreError(.absent, failure.problem) }
@@ -91,16 +91,27 @@ final class BucketGate: MeteredStore {
     }
 
     func room() throws(BlobStoreError) -> DiskRoom {
-        _ = try state.withLock { $0.store }.get()
-        if let writeFailure { throw writeFailure }
-        return BucketBlobStore.unlimited
+        if let failure = state.withLock({ $0.outage ?? $0.writeFailure }) { throw failure }
+        return DiskRoom(freeBytes: 1 << 61, totalBytes: 1 << 61)
     }
 
     var appends: Bool { false }
 
     func batch(into pack: PackID, isNew: Bool) -> any BlobBatch {
-        BucketBatch(isNew: isNew) { bytes throws(BlobStoreError) in
-            try await self.using(toWrite: true) { try await $0.write(bytes, as: pack) }
+        Batch(base: medium.blobs.batch(into: pack, isNew: isNew), gate: self)
+    }
+
+    /// Only the commit sends a request.
+    private struct Batch: BlobBatch {
+        let base: any BlobBatch
+        let gate: BucketGate
+
+        func write(_ bytes: ArraySlice<UInt8>, at offset: Int64) async throws(BlobStoreError) {
+            try await base.write(bytes, at: offset)
+        }
+
+        func commit() async throws(BlobStoreError) {
+            try await gate.using(toWrite: true) { _ in try await base.commit() }
         }
     }
 

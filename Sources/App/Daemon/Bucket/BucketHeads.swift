@@ -1,7 +1,6 @@
 import Glibc
 import QuloudCore
 import QuloudFiles
-import QuloudS3
 import QuloudSystem
 import Synchronization
 
@@ -10,15 +9,15 @@ import Synchronization
 final class BucketHeads: HeadStore {
     private let saved: SavedHeads
     private let folder: String
-    private let client: S3Client
+    private let medium: any StoreMedium
     private let gate: BucketGate
     private let unsent = Mutex<Set<HeadKey>>([])
     /// One upload at a time, so that an older head cannot overtake a newer one.
     private let turn = AsyncLock()
 
-    init(_ index: any HeadStore, in folder: String, client: S3Client, gate: BucketGate) {
+    init(_ index: any HeadStore, in folder: String, medium: any StoreMedium, gate: BucketGate) {
         saved = SavedHeads(index, in: folder)
-        (self.folder, self.client, self.gate) = (folder, client, gate)
+        (self.folder, self.medium, self.gate) = (folder, medium, gate)
     }
 
     func head(for key: HeadKey) async throws(ChunkIndexError) -> [UInt8]? { try await saved.head(for: key) }
@@ -51,12 +50,11 @@ final class BucketHeads: HeadStore {
         defer { turn.unlock() }
         while let key = unsent.withLock({ $0.popFirst() }) {
             do {
-                try await gate.using(toWrite: true) { store in
+                try await gate.using(toWrite: true) { _ in
                     let bytes = try await DataDirectory.files.run {
                         try AtomicFile.read(self.path(key), sizeMax: 1 << 20)
                     }
-                    try await store.requirePresent()
-                    if let bytes { try await client.put("heads/\(key)", bytes) }
+                    if let bytes { try await medium.write(bytes, as: "heads/\(key)") }
                 }
             } catch {
                 unsent.withLock { _ = $0.insert(key) }
@@ -68,9 +66,9 @@ final class BucketHeads: HeadStore {
     /// Downloads the heads that have no file here. `SavedHeads` verifies them before the index gets them.
     func recall() async throws {
         let local = try await localKeys()
-        let remote = try await client.list("heads/", limit: .max) { HeadKey(hex: String($0.dropFirst("heads/".count))) }
+        let remote = try await medium.names(in: "heads").compactMap { HeadKey(hex: $0) }
         for key in remote where !local.contains(key) {
-            guard let bytes = try await client.get("heads/\(key)") else { continue }
+            guard let bytes = try await medium.read("heads/\(key)") else { continue }
             try await DataDirectory.files.run { try AtomicFile.write(bytes, to: self.path(key), permissions: 0o600) }
         }
         try await saved.recall()

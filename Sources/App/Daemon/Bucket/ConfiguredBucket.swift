@@ -24,13 +24,10 @@ struct ConfiguredBucket: Sendable {
 
     var place: String { "\(settings.address) at \(settings.endpoint)" }
 
-    func credentials() async throws -> S3Credentials {
-        let bytes = try await DataDirectory.files.run { try BoundedFile.readSecret(credentialsFile) }
-        do {
-            return try S3Credentials(file: bytes)
-        } catch {
-            throw Failure(.usage, "cannot use the credentials in \(credentialsFile): \(error)")
-        }
+    func medium(_ edit: (inout S3Settings) -> Void = { _ in }) -> S3Medium {
+        var settings = settings
+        edit(&settings)
+        return S3Medium(settings, credentialsFile: credentialsFile)
     }
 
     func status(_ reads: MonthlyReads, storedBytes: Int64) -> BucketStatus {
@@ -41,14 +38,12 @@ struct ConfiguredBucket: Sendable {
 
     /// For `quloud doctor`: reads and lists, but writes nothing.
     func examine(_ directory: DataDirectory) async -> Finding {
-        var impatient = settings
-        (impatient.attemptsMax, impatient.stallSeconds) = (2, 10)
-        let client = S3Client(impatient, time: SystemTime())
+        let medium = medium { ($0.attemptsMax, $0.stallSeconds) = (2, 10) }
         do {
-            client.use(try await credentials())
+            _ = try await medium.identity()
             let node = try directory.nodeKeys().id
             let expected = try StoreOpening(directory: directory, blobs: place).note()
-            guard let id = try await BucketMarker(client).find(for: node, expecting: expected) else {
+            guard let id = try await medium.findStore(of: node, expecting: expected) else {
                 guard let expected else {
                     return Finding(.good, "store", "none yet; the node creates one in \(place) when it starts")
                 }
@@ -56,7 +51,7 @@ struct ConfiguredBucket: Sendable {
                     .note, "store", "\(place) is empty, but this node already has store \(expected.short)",
                     hint: "if that store has chunks, \(StorePlace.howToMove)")
             }
-            _ = try await BucketBlobStore(client, id: id).packs(after: nil, limit: 1)
+            _ = try await medium.blobs.packs(after: nil, limit: 1)
             return Finding(.good, "store", "\(place) contains the expected store (\(id.short))")
         } catch {
             return Finding(.attention, "store", Self.explain(error), hint: "see docs/larger-networks.md")

@@ -88,27 +88,35 @@ package struct IndexOpening: Sendable {
         }
     }
 
-    /// Brings every blob into an index that may lack some. A start that was interrupted here goes on at the next, which was not a
-    /// clean stop either.
-    @discardableResult
-    package func complete(_ opened: Opened, in context: HolderContext) async throws -> Adoption {
-        guard opened.mayLackRows else { return Adoption() }
+    /// - Parameter id: for an index whose medium does not give it the store's id.
+    package func storeIndex(_ opened: Opened, of id: StoreID? = nil) -> StoreIndex {
+        let index = opened.index
+        return StoreIndex(index, directory.isRebuilding ? .new : opened.mayLackRows ? .mayLackRows : .whole) {
+            guard opened.mayLackRows else { return }
+            if let id, try await index.storeID() == nil { try await index.belong(to: id) }
+            _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
+        } close: { isWhole in
+            await directory.indexClosed.closing(isWhole: isWhole) { try await index.close() }
+        }
+    }
+
+    /// `HolderHost.completeIndex`, with its progress and its result in the log.
+    func complete(_ host: HolderHost) async throws {
         let isRebuilding = directory.isRebuilding
         let doing = isRebuilding ? "rebuilding the index from the blobs" : "checking the index against the blobs"
         let done = isRebuilding ? "rebuilt the index from the blobs" : "checked the index against the blobs"
-        let time = context.time
+        let (context, time) = (host.context, host.context.time)
         let start = time.uptime
         let meter = ProgressMeter(Adoption(), time: time, every: .seconds(10)) { [directory, log] sum in
             guard sum != Adoption() else { return }
             let chunks = HumanText.count(sum.adopted, "chunk")
             log(Note(.indexRebuilding, subject: directory.index, "\(doing): \(chunks) added so far"))
         }
-        let found = try await RebuildIndex(context, trustsTables: isRebuilding).run { sum, share in
+        let found = try await host.completeIndex { sum, share in
             meter.update { $0 = sum }
-            if opened.isUnchecked { context.indexCheck.set(share) }
+            if context.mayLackRows { context.indexCheck.set(share) }
         }
-        _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
-        guard found != Adoption() else { return found }
+        guard found != Adoption() else { return }
         let took = HumanText.duration(time.uptime - start)
         let (chunks, damaged) = (
             HumanText.count(found.adopted, "chunk"), HumanText.count(found.quarantined, "damaged blob")
@@ -117,6 +125,5 @@ package struct IndexOpening: Sendable {
             Note(
                 found.quarantined + found.unreadable > 0 ? .indexGaps : .indexRebuilt, subject: directory.index,
                 "\(done) in \(took): \(chunks) added, \(damaged), \(found.unreadable) unreadable"))
-        return found
     }
 }

@@ -23,13 +23,15 @@ package struct StoreOpening: Sendable {
 
     /// Makes a store where neither index nor data directory knows of one. In this order: marker, note, index; what a crash
     /// leaves is completed by the next start.
-    package func open(for index: SQLiteChunkIndex) async throws -> FileBlobStore {
+    /// - Parameter isWatched: its calls get a deadline in real time.
+    package func open(for index: SQLiteChunkIndex, isWatched: Bool = false) async throws -> FileBlobStore {
         let known = try await index.storeID()
         let noted = try note(besides: known)
         let place = StorePlace(directory)
         let store: FileBlobStore
         do {
-            store = try await FileBlobStore.open(Array(blobs.utf8), expecting: known ?? noted, runner: runner)
+            let (path, id) = (Array(blobs.utf8), known ?? noted)
+            store = try await isWatched ? .openWatched(path, expecting: id) : .open(path, expecting: id, runner: runner)
         } catch let refusal as StoreRefusal {
             guard refusal.reason != .readOnly, try place.bucket() != nil else { throw refusal }
             throw try place.refusal(of: nil, "\(blobs) does not contain this node's store")

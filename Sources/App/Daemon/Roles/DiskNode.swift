@@ -3,6 +3,7 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudHolder
+import QuloudRuntime
 import QuloudSQLite
 import QuloudServices
 import QuloudSystem
@@ -26,29 +27,20 @@ package struct DiskNode: Sendable {
     ) async throws -> (ExportDisk, close: @Sendable () async -> Void) {
         let lock = try await lock(for: "export")
         let keys = try directory.nodeKeys()
+        let disk = self.configuration(besides: configuration)
+        let queues = LocalQueues(member: member, time: SystemTime())
         let opening = IndexOpening(directory: directory, log: note)
-        let opened = try await opening.open()
-        let index = opened.index
-        do {
-            let disk = self.configuration(besides: configuration)
-            let blobs = try await StoreOpening(directory: directory, blobs: directory.blobs(disk.holder))
-                .open(for: index)
-            let heads = SavedHeads(index, in: directory.heads)
-            let queues = LocalQueues(member: member, time: SystemTime())
-            let context = HolderContext(
-                keys: keys, index: index, heads: heads, blobs: blobs, fabric: queues, time: SystemTime(),
+        let role = try await HolderRole.open(disk.holder, opening, keys: keys, logger: .silent) { index, medium in
+            HolderContext(
+                keys: keys, index: index, heads: medium.heads, blobs: medium.blobs, fabric: queues, time: SystemTime(),
                 entropy: SystemEntropy(), settings: HolderSettings(disk), isOwn: { _ in false }, note: note)
-            try await opening.complete(opened, in: context)
-            if opened.mayLackRows { try await heads.recall() }
-            let close: @Sendable () async -> Void = { [closed = directory.indexClosed] in
-                await closed.closing { try await index.close() }
-                lock.close()
-            }
-            return (ExportDisk(context, over: queues), close)
-        } catch {
-            try? await index.close()
-            throw error
         }
+        role.host.start { await AcceptChunks(role.context).run() }
+        let close: @Sendable () async -> Void = {
+            await role.host.close()
+            lock.close()
+        }
+        return (ExportDisk(role.context, over: queues), close)
     }
 
     /// What it kept, for another node to take over.

@@ -44,23 +44,14 @@ struct HolderComponent: Component {
             throw error
         }
         network.noteServing(true)
-        slot.set(role)
-        let ending = await withThrowingTaskGroup(of: PresenceClaim?.self) { group in
-            group.addTask { await role.service.run { startup.ready() } }
-            group.addTask {
-                async let watching: Void? = missedWatch(configuration.holder.whenMissed, of: role.service.context)?
-                    .run()
-                try await role.finishOpening(with: lateCheck)
-                try await role.watchVolume()
-                await watching
-                return nil
-            }
-            defer { group.cancelAll() }
-            return await group.nextResult()
+        let twin = try await role.run(in: slot, startup) {
+            async let watching: Void? = missedWatch(configuration.holder.whenMissed, of: role.context)?.run()
+            try await role.finishOpening(with: lateCheck)
+            await watching
+            // Nothing but cancellation ends a member's holder.
+            try await Promise<Void>().value()
         }
-        slot.set(nil)
-        await role.close()
-        guard !Task.isCancelled, let twin = try ending?.get() else { return }
+        guard let twin else { return }
         throw FatalFailure(
             Failure(
                 .locked, "another process is running as node \(twin.node.short), with a copy of its node.key",
@@ -80,10 +71,12 @@ struct HolderComponent: Component {
         if transport.links != nil { limits = LinkLimits(up: limits.up, down: LinkLimits.none(SystemTime()).down) }
         let own = OwnMailboxes { try await owner.value?.mailboxes.map(\.id) ?? [] }
         return try await HolderRole.open(
-            configuration.holder, in: environment, lateCheck: environment.isDaemon ? lateCheck : nil
-        ) { index, blobs, heads in
+            configuration.holder, IndexOpening(directory: environment.directory, log: environment.logger.noting),
+            keys: environment.keys, lateCheck: environment.isDaemon ? lateCheck : nil, logger: environment.logger
+        ) { index, medium in
             HolderContext(
-                keys: environment.keys, index: index, heads: heads, blobs: blobs, fabric: transport.holder,
+                keys: environment.keys, index: index, heads: medium.heads, blobs: medium.blobs,
+                fabric: transport.holder,
                 time: SystemTime(), entropy: SystemEntropy(), settings: settings(configuration),
                 isOwn: { await own.contains($0) }, limits: limits,
                 departure: Departure(in: environment.directory.state),

@@ -86,7 +86,7 @@ struct StrangerStore: Sendable {
         let usage = try? await running?.index.usage()
         offer.storedBytes = usage?.storedBytes
         offer.damagedChunks = usage.map { $0.damagedChunks + $0.missingChunks }
-        offer.freeBytes = try? await running?.freeBytes()
+        offer.freeBytes = try? await running?.freeBytesSoon()
         offer.endsAt = running?.departure.end?.milliseconds
         offer.problem = running?.watch.problem
         return offer

@@ -29,19 +29,9 @@ extension StoreSite {
         var settings = S3Settings(address: address, endpoint: endpoint, region: region)
         (settings.lockFor, settings.terms) = (.seconds(lockSeconds), .ownStore)
         settings.busyFor = MediumDeadline.unresponsive
-        return S3Medium(settings, asOf: asOf > 0 ? Timestamp(seconds: asOf) : nil, time: SystemTime()) {
-            [credentialsFile] () async throws(BlobStoreError) in
-            do {
-                let bytes = try await DataDirectory.files.run { try given ?? BoundedFile.readSecret(credentialsFile) }
-                return try S3Credentials(file: bytes)
-            } catch let problem as S3Credentials.Problem {
-                throw BlobStoreError(
-                    .absent, "cannot use the credentials in \(credentialsFile): \(problem)", cause: .refused)
-            } catch {
-                throw BlobStoreError(
-                    .absent, "\(error); set them with `quloud stores edit NAME --credentials FILE`", cause: .refused)
-            }
-        }
+        return S3Medium(
+            settings, asOf: asOf > 0 ? Timestamp(seconds: asOf) : nil, credentialsFile: credentialsFile, given: given,
+            remedy: "set them with `quloud stores edit NAME --credentials FILE`")
     }
 }
 
@@ -80,15 +70,8 @@ struct StoreIndexes: Sendable {
         {
             try await adopt(original.index, as: id)
         }
-        let opened = try await IndexOpening(directory: directory, log: log).open()
-        let index = opened.index
-        return StoreIndex(index, directory.isRebuilding ? .new : opened.mayLackRows ? .mayLackRows : .whole) {
-            guard opened.mayLackRows else { return }
-            if try await index.storeID() == nil { try await index.belong(to: StoreID(id.value)) }
-            _ = try AtomicFile.remove(Array(directory.rebuildMark.utf8))
-        } close: { isWhole in
-            await directory.indexClosed.closing(isWhole: isWhole) { try await index.close() }
-        }
+        let opening = IndexOpening(directory: directory, log: log)
+        return opening.storeIndex(try await opening.open(), of: StoreID(id.value))
     }
 
     /// Makes a copy of another index that of a store. Returns how many members it has chunks of.

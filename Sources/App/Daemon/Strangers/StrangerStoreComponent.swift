@@ -26,23 +26,11 @@ struct StrangerStoreComponent: Component {
             do { role = try await open(store, notice: configuration.strangers.notice) } catch {
                 throw store.explaining(error)
             }
-            slot.set(role)
-            let ending = await withThrowingTaskGroup(of: Bool.self) { group in
-                group.addTask {
-                    _ = await role.service.run { startup.ready() }
-                    throw Failure(.locked, "another process stores for strangers with this node's key")
-                }
-                group.addTask { try await awaitEnd(of: role.service.context) }
-                group.addTask {
-                    try await role.watchVolume()
-                    return false
-                }
-                defer { group.cancelAll() }
-                return await group.nextResult()
+            let twin = try await role.run(in: slot, startup) { try await awaitEnd(of: role.context) }
+            guard twin == nil else {
+                throw Failure(.locked, "another process stores for strangers with this node's key")
             }
-            slot.set(nil)
-            await role.close()
-            guard !Task.isCancelled, try ending?.get() == true else { return }
+            guard !Task.isCancelled else { return }
             network.strangers.holder.isWanted.set(false)
             await network.strangers.disconnectHolder()
         }
@@ -59,14 +47,15 @@ struct StrangerStoreComponent: Component {
         let time = SystemTime()
         let departure = Departure(in: store.directory.state)
         try departure.set(store.holder.capacity > 0 ? nil : departure.end ?? time.now.advanced(by: notice))
-        let alias = NodeEnvironment(
-            purpose: environment.purpose, directory: store.directory, keys: try environment.directory.aliasKeys(),
-            logger: environment.logger, configuration: environment.configuration)
+        let alias = try environment.directory.aliasKeys()
+        let opening = IndexOpening(directory: store.directory, log: environment.logger.noting)
         let own = OwnMailboxes { try await owner.value?.mailboxes.map(\.id) ?? [] }
         let used = await friendsBytes()
-        return try await HolderRole.open(store.holder, in: alias, lateCheck: nil) { index, blobs, heads in
+        return try await HolderRole.open(store.holder, opening, keys: alias, logger: environment.logger) {
+            index, medium in
             HolderContext(
-                keys: alias.keys, index: index, heads: heads, blobs: blobs, fabric: network.strangers.holder.slot,
+                keys: alias, index: index, heads: medium.heads, blobs: medium.blobs,
+                fabric: network.strangers.holder.slot,
                 time: time, entropy: SystemEntropy(), settings: store.settings(friendsBytes: used),
                 isOwn: { await own.contains($0) }, limits: network.limitsWithoutLinks, departure: departure,
                 quotaGroups: QuotaGroups(lookup: quotaGroup), note: environment.logger.noting)
@@ -74,14 +63,14 @@ struct StrangerStoreComponent: Component {
     }
 
     /// Follows the space that friends may still claim, and returns once the strangers' notice is over.
-    private func awaitEnd(of context: HolderContext) async throws -> Bool {
+    private func awaitEnd(of context: HolderContext) async throws {
         while true {
             if let end = context.departure.end {
                 let usage = try await context.index.usage()
                 // A clock may be wrong at boot, and owners can move nothing while this node is off.
                 let served = min(environment.configuration.value.strangers.notice, Self.servedMin)
                 let isOver = end <= context.time.now && context.time.uptime - context.startedAt >= served
-                if isOver || usage.chunks == usage.trashedChunks { return true }
+                if isOver || usage.chunks == usage.trashedChunks { return }
             }
             let changes = environment.configuration.changes()
             _ = try await context.time.limit(.seconds(60)) { await changes.first { true } }

@@ -10,11 +10,6 @@ extension HolderContext {
     /// disk or the index takes nothing any more, something is wrong with the store, or the node is leaving.
     package func freeBytes() async throws -> Int64 { max(0, try await balance() ?? 0) }
 
-    /// The same for a report, which must not wait for a disk that hangs. Nil if the disk did not respond.
-    package func freeBytesSoon() async throws -> Int64? {
-        try await time.limit(.seconds(15)) { try await withoutAwaitingCancellation { try await self.freeBytes() } }
-    }
-
     /// As `freeBytes`, but negative when the store uses more than it may, and nil when it takes nothing for another
     /// reason.
     func balance() async throws -> Int64? { try await space()?.balance }
@@ -34,7 +29,11 @@ extension HolderContext {
                 capacityLeft: settings.capacityBytes - used, diskFree: disk, reserve: settings.reserveFreeBytes)
         } catch {
             switch error.kind {
-            case .absent: noting(watch.isAbsent(error.description, isArchived: error.isArchived))
+            case .absent: noting(watch.isAbsent(error))
+            case .full:
+                // A bucket at its cap, which only a refused write shows.
+                noting(watch.isAbsent(error))
+                return StoreSpace(capacityLeft: settings.capacityBytes - used, diskFree: 0, reserve: 0)
             case .degraded: noting(watch.gaveUp(error.description))
             default: throw error
             }
@@ -56,7 +55,7 @@ extension HolderContext {
         guard let member else { return (room, room) }
         var left = grantLeft(to: member, usage)
         for tag in quotaTags(of: member) { left += try await reclaimable(besides: left, of: tag) }
-        let limit = AdmissionRule.limit(on: Limits.sealedChunkSizeMax, from: .owner, space, quotaLeft: left)
+        let limit = AdmissionRule.limit(on: Int(Announcement.roomMin), from: .owner, space, quotaLeft: left)
         owners.note(limit: limit, of: member)
         return (room, max(0, min(room, left)))
     }

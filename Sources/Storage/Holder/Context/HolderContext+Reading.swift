@@ -172,12 +172,13 @@ extension HolderContext {
 
     /// Tells the watch of the store, and answers.
     private func heard(_ found: Found) -> HeldBytes {
+        watch.advanced(at: time.uptime)
         switch found {
         case .right, .wrong: noting(watch.answered(endsAbsence: budget == nil))
         case .nothing: break
         case .unreadable(let error):
             counters.update { $0.unreadable += 1 }
-            if error.kind == .absent { noting(watch.isAbsent(error.description, isArchived: error.isArchived)) }
+            if error.kind == .absent { noting(watch.isAbsent(error)) }
         }
         return found.heldBytes
     }

@@ -33,8 +33,7 @@ package final class HolderContext: Sendable {
     package let isOwn: @Sendable (MailboxID) async -> Bool
     package let counters = HolderCounters()
     package let note: @Sendable (Note) -> Void
-    /// For an owner in this process: hears of each batch that could not be stored, instead of the log.
-    let onStoreFailure: (@Sendable (any Error, _ inARow: Int) -> Void)?
+    let localOwner: (any LocalOwner)?
     let promised = PromisedRoom()
     package let changes = HoldingLocks()
     let openPacks = OpenPacks()
@@ -42,7 +41,7 @@ package final class HolderContext: Sendable {
     let members = MemberWatch()
     let headBudget = HeadBudget()
     package let owners = OwnerProfiles()
-    package let watch: StoreWatch
+    package let watch = StoreWatch()
     /// Set while the index is checked after an unclean stop: the share of the store that has been compared with it.
     package let indexCheck = Latest<Double?>(nil)
     package let lanes: LaneTimer
@@ -55,7 +54,7 @@ package final class HolderContext: Sendable {
         quotaGroups: QuotaGroups = QuotaGroups(), absences: Absences = Absences(),
         witnessing: (any WitnessStore)? = nil,
         requestHandlers: @escaping @Sendable () -> [QuestionKind: RequestHandler] = { [:] },
-        router: RequestRouter? = nil, onStoreFailure: (@Sendable (any Error, _ inARow: Int) -> Void)? = nil,
+        router: RequestRouter? = nil, localOwner: (any LocalOwner)? = nil,
         note: @escaping @Sendable (Note) -> Void
     ) {
         self.keys = keys
@@ -64,11 +63,9 @@ package final class HolderContext: Sendable {
         self.heads = heads
         self.witnessing = witnessing
         self.requestHandlers = requestHandlers
-        let watch = StoreWatch(time: time, hangsAfter: settings.hangsAfter)
-        self.watch = watch
-        self.blobs = WatchedBlobs(base: blobs, watch: watch)
+        self.blobs = blobs
         metered = blobs as? any MeteredStore
-        self.onStoreFailure = onStoreFailure
+        self.localOwner = localOwner
         self.fabric = fabric
         self.time = time
         self.entropy = entropy
@@ -92,6 +89,13 @@ package final class HolderContext: Sendable {
     package var mayLackRows: Bool { indexCheck.value != nil }
 }
 
+/// An owner in the holder's own process, which need not wait for a timeout to learn how the store is doing.
+package protocol LocalOwner: Sendable {
+    /// A batch could not be stored. This replaces the line in the log.
+    /// - Parameter attempt: how often its store requests have been delivered.
+    func storeFailed(_ error: any Error, attempt: Int)
+}
+
 /// Returns the response to a request, or `nil` for silence. The context is nil while no holder runs.
 package typealias RequestHandler = @Sendable (Question, RequestRouter, HolderContext?) async throws -> [UInt8]?
 
@@ -107,8 +111,6 @@ package struct HolderSettings: Sendable {
     package var isOwnStore = false
     /// Only for an own store that may be written to. A member's trash protects its owner against an intruder.
     package var emptiesTrashEarly = false
-    /// The store counts as hung when no call has returned for this long. Nil for a bucket: its requests time out.
-    package var hangsAfter: Duration? = .seconds(60)
     /// Its owners may be hostile, so quotas also count what a chunk costs beyond its bytes.
     package var isForStrangers = false
     package var label = ""

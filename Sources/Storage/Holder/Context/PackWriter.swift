@@ -39,6 +39,7 @@ package actor PackWriter {
             context.openPacks.close(target.pack.id)
             throw error
         }
+        context.watch.advanced(at: context.time.uptime)
         return BlobPlace(target.pack.id, at: offset)
     }
 
@@ -77,6 +78,7 @@ package actor PackWriter {
         try await target.batch.commit()
         let length = offset + Int64(table.count)
         pack.committedLength = length
+        context.watch.advanced(at: context.time.uptime)
         try await context.index.commit(holdings, [.length(pack.id, length)])
     }
 

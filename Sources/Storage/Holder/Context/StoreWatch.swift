@@ -21,10 +21,10 @@ package struct GoneRule: Sendable {
 
 /// The health of a holder's store as a whole, for members, strangers and own stores alike.
 ///
-/// The store is *hung* while calls wait and none returns, and *absent* while the medium says so. It is *unreadable*
-/// when no sampled blob can be read, and *misses files* when most that were looked for are gone. Each of these ends
-/// with the next call that shows otherwise. It is *unwritable* after a failed write, until it is opened again. During
-/// any fault, nothing new is taken.
+/// The store is *absent* while the medium says so, and *hung* if that is because it missed its deadline. It is
+/// *unreadable* when no sampled blob can be read, and *misses files* when most that were looked for are gone. Each of
+/// these ends with the next call that shows otherwise. It is *unwritable* after a failed write, until it is opened
+/// again. During any fault, nothing new is taken.
 package final class StoreWatch: Sendable {
     package enum Change: Sendable, Equatable {
         case trouble(String)
@@ -33,27 +33,23 @@ package final class StoreWatch: Sendable {
     private struct State {
         var gone = GoneRule()
         var gonePacks: [PackID] = []
-        var absence: String?
-        /// Why nothing is written any more until the node is started again.
+        var absence: BlobStoreError?
+        /// Why nothing is written any more until the store is opened again.
         var surrender: String?
         /// Why no blob that was tried could be read.
         var illegibility: String?
-        var isAbsenceArchival = false
         /// Some of the packs that are archived, with what the bucket said. Other packs may be fine.
         var archived: [(pack: PackID, why: String)] = []
         var lossAt: Timestamp?
         var probedAt: Duration?
         var told: String?
         var firstExcuse: Duration?
+        var lastProgress = Duration.zero
 
-        var calls = PendingCalls()
-        var hung: PendingCalls.Kind?
-        var failuresInARow = 0
-        var isClosed = false
+        var problem: String? { fault?.text }
 
         var fault: (kind: StoreState.Fault, text: String)? {
-            if hung != nil { return (.hung, StoreWatch.hangText) }
-            if let absence { return (.absent, absence) }
+            if let absence { return (absence.cause == .unresponsive ? .hung : .absent, absence.description) }
             if let illegibility { return (.unreadable, illegibility) }
             if let surrender { return (.unwritable, surrender) }
             guard gone.isDoubtful else { return nil }
@@ -66,79 +62,23 @@ package final class StoreWatch: Sendable {
 
         /// What is to be said, the first time.
         mutating func change() -> Change? {
-            let trouble = fault?.text ?? archived.first?.why
+            let trouble = problem ?? archived.first?.why
             guard (trouble != nil) != (told != nil) else { return nil }
             told = trouble
             return trouble.map { .trouble($0) } ?? .over
         }
     }
     private let state = Mutex(State())
-    private let time: any TimeSource
-    private let hangsAfter: Duration?
-
-    package static let hangText = "the disk does not respond; check it, and the node resumes by itself"
-
-    init(time: any TimeSource, hangsAfter: Duration?) { (self.time, self.hangsAfter) = (time, hangsAfter) }
-
-    /// A hang is found by whoever asks next, so an idle holder needs no timer.
-    private func current<Value: Sendable>(_ body: (inout State) -> Value) -> Value {
-        let now = time.uptime
-        return state.withLock { state in
-            state.hung = hangs(.read, state.calls, at: now) ? .read : hangs(.write, state.calls, at: now) ? .write : nil
-            return body(&state)
-        }
-    }
-
-    private func hangs(_ kind: PendingCalls.Kind, _ calls: PendingCalls, at uptime: Duration) -> Bool {
-        guard let hangsAfter, let stall = calls.stall(of: kind, at: uptime) else { return false }
-        return stall >= hangsAfter
-    }
-
-    /// Runs a call to the medium, unless calls of its kind hang or the holder is closed.
-    func counting<Value>(
-        _ kind: PendingCalls.Kind, _ call: () async throws(BlobStoreError) -> Value
-    ) async throws(BlobStoreError) -> Value {
-        let start = time.uptime
-        let refusal = state.withLock { state -> String? in
-            if state.isClosed { return "the store is closed" }
-            if hangs(kind, state.calls, at: start) { return Self.hangText }
-            state.calls.begin(kind, at: start)
-            return nil
-        }
-        if let refusal { throw BlobStoreError(.absent, refusal) }
-        defer {
-            let end = time.uptime
-            state.withLock { $0.calls.end(kind, at: end) }
-        }
-        return try await call()
-    }
-
-    /// Whether calls are under way, and have last begun or returned within `period`.
-    func isAdvancing(within period: Duration) -> Bool {
-        let now = time.uptime
-        let stalls = state.withLock { [$0.calls.stall(of: .read, at: now), $0.calls.stall(of: .write, at: now)] }
-        return stalls.compactMap(\.self).max().map { $0 < period } ?? false
-    }
-
-    /// The uptime at which a call to the packs last returned.
-    package var lastProgress: Duration { state.withLock(\.calls.returnedAt) }
-
-    func close() { state.withLock { $0.isClosed = true } }
-
-    /// Returns how many batches in a row have failed.
-    func failedToStore() -> Int {
-        state.withLock { state in
-            state.failuresInARow += 1
-            return state.failuresInARow
-        }
-    }
-
-    func stored() { state.withLock { $0.failuresInARow = 0 } }
-
-    package var fault: StoreState.Fault? { current { $0.fault?.kind } }
 
     /// What is wrong with the store, in words; `nil` when nothing is.
-    package var problem: String? { current { $0.fault?.text } }
+    package var problem: String? { state.withLock(\.problem) }
+
+    package var fault: StoreState.Fault? { state.withLock { $0.fault?.kind } }
+
+    /// The uptime at which a blob was last read or written, or a pack deleted.
+    package var lastProgress: Duration { state.withLock(\.lastProgress) }
+
+    func advanced(at uptime: Duration) { state.withLock { $0.lastProgress = uptime } }
 
     /// Why a pack cannot be read although it is there; nil if none is known to be archived.
     package var archival: String? { state.withLock(\.archived.first?.why) }
@@ -150,13 +90,12 @@ package final class StoreWatch: Sendable {
 
     /// - Parameter isReadable: a bucket returns blobs although it is absent for writes.
     func storeState(isReadable: Bool) -> StoreState {
-        current { state in
+        state.withLock { state in
             var store = StoreState()
-            store.fault = state.fault?.kind
+            store.fault = state.absence != nil && isReadable ? .unwritable : state.fault?.kind
             store.lossAt = state.lossAt
-            store.isArchived = !state.archived.isEmpty || state.absence != nil && state.isAbsenceArchival
-            if store.fault != nil { store.condition = .readOnly }
-            if state.hung == .read { store.condition = .unusable }
+            store.isArchived = !state.archived.isEmpty || state.absence?.isArchived == true
+            if state.problem != nil { store.condition = .readOnly }
             if state.absence != nil && !isReadable || state.illegibility != nil || state.gone.isDoubtful {
                 store.condition = .unusable
             }
@@ -184,7 +123,7 @@ package final class StoreWatch: Sendable {
     /// Like a loss, the first one has owners prove their copies again, so that only those count that can be read.
     func isArchived(_ pack: PackID, _ why: String, at now: Timestamp) -> Change? {
         if archival == nil { lostMany(at: now) }
-        return current { state in
+        return state.withLock { state in
             let isNew = !state.archived.contains { $0.pack == pack }
             if isNew, state.archived.count < GoneRule.window { state.archived.append((pack, why)) }
             return state.change()
@@ -193,7 +132,7 @@ package final class StoreWatch: Sendable {
 
     /// The pack has answered, or is gone.
     func isUnarchived(_ pack: PackID) -> Change? {
-        current { state in
+        state.withLock { state in
             guard let index = state.archived.firstIndex(where: { $0.pack == pack }) else { return nil }
             state.archived.remove(at: index)
             state.illegibility = nil
@@ -202,7 +141,7 @@ package final class StoreWatch: Sendable {
     }
 
     func cannotRead(_ why: String) -> Change? {
-        current { state in
+        state.withLock { state in
             state.illegibility = "no blob that was tried can be read: \(why)"
             return state.change()
         }
@@ -219,7 +158,7 @@ package final class StoreWatch: Sendable {
     /// A blob was there, right or wrong.
     /// - Parameter endsAbsence: false for a bucket, which may return blobs while it refuses new ones.
     package func answered(endsAbsence: Bool = true) -> Change? {
-        current { state in
+        state.withLock { state in
             if endsAbsence { state.absence = nil }
             state.illegibility = nil
             state.gone.look(isGone: false)
@@ -229,32 +168,31 @@ package final class StoreWatch: Sendable {
 
     /// The store is there.
     package func isPresent() -> Change? {
-        current { state in
+        state.withLock { state in
             state.absence = nil
             return state.change()
         }
     }
 
     /// The store said that it is not there.
-    package func isAbsent(_ why: String, isArchived: Bool = false) -> Change? {
-        current { state in
-            // Calls are refused as absent during a hang, which must not outlast it.
-            if state.hung == nil { (state.absence, state.isAbsenceArchival) = (why, isArchived) }
+    package func isAbsent(_ error: BlobStoreError) -> Change? {
+        state.withLock { state in
+            state.absence = error
             return state.change()
         }
     }
 
     /// Disk or index failed so that nothing more can be taken.
     package func gaveUp(_ why: String) -> Change? {
-        current { state in
-            state.surrender = "\(why); check the disk, and the node resumes once it can write again"
+        state.withLock { state in
+            state.surrender = "\(why); check the disk; the node resumes once it can write again, or after a restart"
             return state.change()
         }
     }
 
     /// A blob that should be there is not. Returns whether that may be judged.
     package func isGone(_ pack: PackID) -> (mayJudge: Bool, change: Change?) {
-        current { state in
+        state.withLock { state in
             // All blobs of a pack go with one file, which says no more of the volume than one blob does.
             if !state.gonePacks.contains(pack) {
                 state.gonePacks = state.gonePacks.suffix(GoneRule.window) + [pack]

@@ -60,6 +60,7 @@ package struct FreeSpace: Sendable {
 
     private func remove(_ pack: PackID) async throws {
         try await context.blobs.remove([pack])
+        context.watch.advanced(at: context.time.uptime)
         try await context.index.commit([], [.removed(pack)])
     }
 

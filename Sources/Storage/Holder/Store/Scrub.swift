@@ -98,7 +98,7 @@ package actor Scrub {
         } catch let error as BlobStoreError where context.budget != nil {
             // A bucket that only refuses the listing still takes and returns blobs.
             if context.metered?.isReadable != true {
-                context.noting(context.watch.isAbsent(error.description, isArchived: error.isArchived))
+                context.noting(context.watch.isAbsent(error))
             }
             gap = error.description
             return 0

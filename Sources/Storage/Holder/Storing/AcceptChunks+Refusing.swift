@@ -24,9 +24,8 @@ extension AcceptChunks {
 
     /// Deals with a batch that could not be written. Its tickets come again in any case.
     func noteFailure(_ error: any Error, saying text: String, in batch: inout Batch) async {
-        let inARow = context.watch.failedToStore()
         guard (error as? BlobStoreError)?.kind == .full, !batch.admitted.isEmpty else {
-            return report(error, saying: text, inARow: inARow)
+            return report(error, saying: text, of: batch)
         }
         if await context.emptyTrashEarly() { return }
         // Another program may need a member's disk for a moment. An own store's owner waits for it.
@@ -39,13 +38,11 @@ extension AcceptChunks {
             batch.refused.append((candidate.postbox, candidate.request.chunk))
             context.owners.note(limit: .disk, of: candidate.member)
         }
-        if !context.settings.isOwnStore { report(error, saying: text, inARow: inARow) }
+        if !context.settings.isOwnStore { report(error, saying: text, of: batch) }
     }
 
-    private func report(_ error: any Error, saying text: String, inARow: Int) {
-        guard let onStoreFailure = context.onStoreFailure else {
-            return context.note(Note(.chunksRefused, "\(text): \(error)"))
-        }
-        onStoreFailure(error, inARow)
+    private func report(_ error: any Error, saying text: String, of batch: Batch) {
+        guard let owner = context.localOwner else { return context.note(Note(.chunksRefused, "\(text): \(error)")) }
+        owner.storeFailed(error, attempt: batch.admitted.map(\.delivery.attempt).max() ?? .max)
     }
 }

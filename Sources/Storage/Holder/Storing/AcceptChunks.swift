@@ -232,7 +232,6 @@ package struct AcceptChunks: Sendable {
         try await context.changes.changing(Set(batch.holdings.map(\.key))) {
             try await batch.writer.commit(batch.holdings)
         }
-        if !batch.holdings.isEmpty { context.watch.stored() }
         context.counters.update {
             $0.stored += batch.holdings.count
             $0.storedBytes += batch.holdings.reduce(0) { $0 + Int64($1.size) }

@@ -9,16 +9,12 @@ package struct HolderService: Sendable {
     package let context: HolderContext
     /// Every blob is read back within this period.
     private let scrubWithin: Duration
-    private let remote: (any RemoteStore)?
     let logger: Logger
 
-    /// How long the node's other roles wait for a remote store.
-    private static let openingWait: Duration = .seconds(2)
     private static let expireEvery: Duration = .seconds(600)
     private static let scrubEvery: Duration = .seconds(60)
 
-    package init(_ context: HolderContext, scrubWithin: Duration, remote: (any RemoteStore)? = nil, logger: Logger) {
-        self.remote = remote
+    package init(_ context: HolderContext, scrubWithin: Duration, logger: Logger) {
         self.context = context
         self.scrubWithin = scrubWithin
         self.logger = logger
@@ -35,21 +31,8 @@ package struct HolderService: Sendable {
 
     /// Runs until cancelled, or until another process is found that works with this node's key and has the older right: its claim
     /// is returned then.
-    /// - Parameter serving: called once nobody else was found, or earlier if the holder must wait for a remote store.
+    /// - Parameter serving: called once nobody else was found.
     package func run(serving: @escaping @Sendable () -> Void) async -> PresenceClaim? {
-        guard let remote else { return await serve(serving) }
-        return await withTaskGroup(of: Void.self) { group in
-            group.addTask { await remote.maintain(context) }
-            defer { group.cancelAll() }
-            try? await remote.attempted.wait(atMost: Self.openingWait, context.time)
-            guard remote.indexed.current == nil else { return await serve(serving) }
-            serving()
-            guard (try? await remote.indexed.value()) != nil else { return nil }
-            return await serve {}
-        }
-    }
-
-    private func serve(_ serving: @escaping @Sendable () -> Void) async -> PresenceClaim? {
         let presence = Presence(context)
         return await withTaskGroup(of: Void.self, returning: PresenceClaim?.self) { group in
             group.addTask { await answer(presence) }

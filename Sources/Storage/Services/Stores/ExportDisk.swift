@@ -17,11 +17,7 @@ package struct ExportDisk: Sendable {
     ) async throws -> Value {
         var policy = owner.policy
         policy.exportDisk = (holder.keys.id, LocalChannel(to: AnswerQuestions(holder), over: queues))
-        return try await withThrowingTaskGroup(of: Void.self) { [holder] group in
-            group.addTask { await AcceptChunks(holder).run() }
-            defer { group.cancelAll() }
-            return try await work(owner.with(policy))
-        }
+        return try await work(owner.with(policy))
     }
 
     /// Stops counting the disk's copies. Returns whether other holders have data of this owner.

@@ -9,22 +9,21 @@ final class StoreHolder: AttachedStore {
     let writeObstacle: String?
     let fabric: any OwnerFabric
     let medium: any StoreMedium
-    let context: HolderContext
+    let host: HolderHost
+    var context: HolderContext { host.context }
     let heads: StoreHeads
     private let key: StoreKeyFile.Content
     private let reserve: Int64
     private let reserveUsers = Latest(0)
     private let isClosed: Latest<Bool>
-    private let accepting: Task<Void, Never>
 
     private static let leastReserve: Int64 = 4 << 20
 
     /// - Parameter sharesDisk: other programs need its disk, so more of it is kept free.
     init(
-        _ store: OwnStore, secret: SecretBytes, on medium: any StoreMedium, index: any ChunkIndex,
+        _ store: OwnStore, secret: SecretBytes, keys: NodeKeys, on medium: any StoreMedium, index: StoreIndex,
         writeObstacle: String?, sharesDisk: Bool, for owner: OwnerContext, note: @escaping @Sendable (Note) -> Void
-    ) throws {
-        let keys = try NodeKeys(secret: secret)
+    ) {
         let member = owner.ownNode ?? keys.id
         let queues = LocalQueues(member: member, time: owner.time)
         let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
@@ -34,13 +33,9 @@ final class StoreHolder: AttachedStore {
         var settings = Self.settings(on: medium, reserve: reserve)
         settings.emptiesTrashEarly = writeObstacle == nil
         let context = HolderContext(
-            keys: keys, index: index, heads: heads, blobs: blobs, fabric: queues, time: owner.clock,
+            keys: keys, index: index.index, heads: heads, blobs: blobs, fabric: queues, time: owner.clock,
             entropy: owner.entropy, settings: settings, isOwn: { _ in false },
-            onStoreFailure: { error, inARow in
-                // A line may be down for a minute. A disk that fails once will fail again.
-                if store.site.isBucket, error is BlobStoreError, inARow < 3 { return }
-                queues.failUploads(FabricError(.failed, "\(error)"))
-            },
+            localOwner: queues,
             note: { said in
                 let subject = ["", "store"].contains(said.subject) ? "" : ", \(said.subject)"
                 note(Note(said.event, subject: "store \(store.name)\(subject)", said.text))
@@ -53,11 +48,14 @@ final class StoreHolder: AttachedStore {
         }
         node = KnownNode(id: keys.id, agreementKey: keys.agreementKey, label: "", lastSeen: owner.time.now)
         key = StoreKeyFile.Content(secret: secret, name: store.name)
-        accepting = Task { await AcceptChunks(context).run() }
+        var parts = HolderMedium(blobs: blobs, heads: heads)
+        if medium is any BucketMedium { parts.interrupt = medium.close }
+        parts.close = medium.close
+        host = HolderHost(index, parts, context)
+        host.start { await AcceptChunks(context).run() }
         fabric = local
         self.writeObstacle = writeObstacle
         self.medium = medium
-        self.context = context
         self.isClosed = isClosed
     }
 
@@ -91,14 +89,9 @@ final class StoreHolder: AttachedStore {
         _ = try await ExpireLeases(context).emptyTrash()
     }
 
-    /// Returns once nothing is written any more.
     func close() async {
         isClosed.set(true)
-        accepting.cancel()
-        // A request to a bucket may take minutes. A disk finishes its pack.
-        if medium is any BucketMedium { medium.close() }
-        await accepting.value
-        medium.close()
+        await host.close()
     }
 
     private func countReserveUsers(_ change: Int) {
@@ -115,14 +108,24 @@ final class StoreHolder: AttachedStore {
         settings.leaseMax = OwnStore.lease
         settings.capacityBytes = 1 << 60
         settings.reserveFreeBytes = reserve
-        guard medium is any BucketMedium else { return settings }
         // A bucket takes a while to confirm each object, and the line would stand idle meanwhile.
-        settings.commitsMax = 3
-        settings.hangsAfter = nil
+        if medium is any BucketMedium { settings.commitsMax = 3 }
         return settings
     }
 }
 
 extension KnownStore {
     var holder: StoreHolder? { attached as? StoreHolder }
+}
+
+extension LocalQueues: LocalOwner {
+    package func storeFailed(_ error: any Error, attempt: Int) {
+        // A line may be down for a moment. A disk that fails once will fail again, and a busy medium was waited for.
+        if let error = error as? BlobStoreError, error.kind == .absent, attempt < 3,
+            error.cause == .unreachable || error.cause == .unreadable
+        {
+            return
+        }
+        failUploads(FabricError(.failed, "\(error)"))
+    }
 }

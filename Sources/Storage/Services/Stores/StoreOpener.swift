@@ -12,48 +12,46 @@ struct StoreOpener: Sendable {
     let isDaemon: Bool
     let note: @Sendable (Note) -> Void
 
-    func open(_ store: OwnStore, on medium: any StoreMedium) async throws -> (StoreHolder, StoreIndex) {
+    func open(_ store: OwnStore, on medium: any StoreMedium) async throws -> StoreHolder {
         let (secret, keyOwner) = try await secret(of: store, on: medium)
         let isWritten = mayWrite && store.role != nil && !context.settings.readsOnly
         if isWritten { try await context.limitLockedUntil(of: store) }
         let obstacle = isWritten ? await medium.writeObstacle() : StoreHolder.readOnly
         let sharesDisk = store.site.isBucket ? false : await ports.sharesDisk(store.site)
-        let index = try await ports.openIndex(store.id)
-        var holder: StoreHolder?
+        let holder = StoreHolder(
+            store, secret: secret, keys: try NodeKeys(secret: secret), on: medium,
+            index: try await ports.openIndex(store.id), writeObstacle: obstacle, sharesDisk: sharesDisk, for: context,
+            note: note)
         do {
-            let new = try StoreHolder(
-                store, secret: secret, on: medium, index: index.index, writeObstacle: obstacle, sharesDisk: sharesDisk,
-                for: context, note: note)
-            holder = new
-            if let role = store.role {
-                try await context.vaults.keep(secret, of: store.id)
-                try await context.catalog.setRole(role, of: new.node)
+            try await holder.host.completeIndex { state in
+                if let role = store.role {
+                    try await context.vaults.keep(secret, of: store.id)
+                    try await context.catalog.setRole(role, of: holder.node)
+                }
+                try await compare(store, holder, index: state)
             }
-            try await complete(index, of: store, new)
             try await context.note(about: store.id) { record in
                 record.seenAt = context.time.now
                 record.owner = keyOwner
                 record.sharesDisk = sharesDisk
             }
-            return (new, index)
+            return holder
         } catch {
-            await holder?.close()
-            await index.close(false)
+            await holder.close()
             throw error
         }
     }
 
-    private func complete(_ index: StoreIndex, of store: OwnStore, _ holder: StoreHolder) async throws {
+    private func compare(_ store: OwnStore, _ holder: StoreHolder, index: StoreIndex.State) async throws {
         let comparison = StoreComparison(context, store, holder, note: note)
         // A disk may be an older clone, and listing it is free.
-        if !store.site.isBucket || index.state != .whole || holder.writeObstacle != nil {
-            try await comparison.run(trustingTables: index.state == .new || holder.writeObstacle != nil)
+        if !store.site.isBucket || index != .whole || holder.writeObstacle != nil {
+            try await comparison.run(trustingTables: index == .new || holder.writeObstacle != nil)
         }
-        try await comparison.checkCatalog(always: index.state != .whole)
+        try await comparison.checkCatalog(always: index != .whole)
         // Before the store is used, and so before anything can empty its trash.
         if mayWrite, store.role != nil { try await comparison.findUnlisted() }
         try await comparison.checkHead()
-        try await index.complete()
         guard context.settings.readsOnly else { return }
         // The machine that writes puts its packs there before its head. A failure shows when a chunk is read.
         holder.heads.onNews.set { [weak holder, context, note] in

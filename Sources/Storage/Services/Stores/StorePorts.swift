@@ -22,24 +22,3 @@ package struct StorePorts: Sendable {
         self.sharesDisk = sharesDisk
     }
 }
-
-/// The index of an own store. It is on the owner's machine, and can always be rebuilt from the packs.
-package struct StoreIndex: Sendable {
-    package enum State: Sendable { case whole, mayLackRows, new }
-
-    let index: any ChunkIndex
-    let state: State
-    /// Records that it knows all packs.
-    let complete: @Sendable () async throws -> Void
-    let close: @Sendable (_ isWhole: Bool) async -> Void
-
-    package init(
-        _ index: any ChunkIndex, _ state: State, complete: @escaping @Sendable () async throws -> Void,
-        close: @escaping @Sendable (Bool) async -> Void
-    ) {
-        self.index = index
-        self.state = state
-        self.complete = complete
-        self.close = close
-    }
-}

@@ -21,7 +21,7 @@ actor StoreSocket {
     private var status: DestinationRecord { context.destinations[id] }
     private var medium: (any StoreMedium)?
     private var followingDelay: Task<Void, Never>?
-    private var open: (holder: StoreHolder, index: StoreIndex)?
+    private var open: StoreHolder?
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
     private nonisolated let looks = Latest(Looks())
 
@@ -118,7 +118,7 @@ actor StoreSocket {
 
     /// A holder that has given up on its store begins afresh, and so does one whose disk was remounted with other rights.
     private func needsReopening() async -> Bool {
-        guard let holder = open?.holder else { return false }
+        guard let holder = open else { return false }
         if holder.context.watch.problem != nil { return true }
         guard holder.writeObstacle != StoreHolder.readOnly else { return false }
         return await medium?.writeObstacle() != holder.writeObstacle
@@ -177,8 +177,8 @@ actor StoreSocket {
         open = opened
         try await context.note(about: id) { ($0.fileSystem, $0.emptiedAt) = (fileSystem, nil) }
         apply(.attached)
-        if let obstacle = opened.0.faultyObstacle { apply(.readOnly(.unwritable(known.store, because: obstacle))) }
-        context.stores.change(id) { ($0.attached, $0.ejectedAt) = (opened.0, nil) }
+        if let obstacle = opened.faultyObstacle { apply(.readOnly(.unwritable(known.store, because: obstacle))) }
+        context.stores.change(id) { ($0.attached, $0.ejectedAt) = (opened, nil) }
         if opener.isDaemon { tell(.ownStoreAttached, "found it in \(site.place)") }
     }
 
@@ -189,8 +189,7 @@ actor StoreSocket {
         let (old, oldMedium) = (open, medium)
         (open, medium) = (nil, nil)
         guard let old else { return oldMedium?.close() ?? () }
-        await old.holder.close()
-        await old.index.close(true)
+        await old.close()
         do { try await context.note(about: id) { [now = context.time.now] in $0.seenAt = now } } catch {
             tell(.ownStoreFailed, "cannot save when it was last seen: \(Failure(explaining: error).message)")
         }

@@ -5,13 +5,13 @@ import Synchronization
 
 /// What a holder keeps its things in.
 struct HolderStores: Sendable {
-    /// The index was lost, and none of its rows can be expected.
-    var isIndexLost = false
-    /// It is to be compared with the blobs before anybody is served.
-    var mayLackRows = false
+    let opened: StoreIndex
     let index: any ChunkIndex
     let heads: any HeadStore
-    let blobs: any BlobStore
+    let medium: HolderMedium
+    var blobs: any BlobStore { medium.blobs }
+    /// The index was lost, and none of its rows can be expected.
+    var isIndexLost: Bool { opened.state == .new }
     let witnessing: any WitnessStore
 }
 
@@ -34,8 +34,6 @@ protocol HolderStorage: Sendable {
     func wipe()
     /// The index is gone, the blobs are there.
     func loseIndex()
-    /// Makes a lost index anew from the blobs. Returns how many could not be read.
-    func completeRebuild(in context: HolderContext) async throws -> Int
     /// It takes no more until it is opened again.
     func isDegraded() async -> Bool
     /// Whether blob and index survive a power cut now.
@@ -91,9 +89,13 @@ final class MemoryHolderStorage: HolderStorage {
             mount.setAway(state.isAway)
             state.mount = mount
             let index = MountedIndex(mount: mount, inner: state.index)
+            let opened = StoreIndex(index, state.isIndexLost ? .new : .whole) { [self] in
+                if !mount.isDead { self.state.withLock { $0.isIndexLost = false } }
+            } close: { _ in
+            }
             return HolderStores(
-                isIndexLost: state.isIndexLost, mayLackRows: state.isIndexLost, index: index, heads: index,
-                blobs: MountedBlobs(mount: mount, inner: state.blobs),
+                opened: opened, index: index, heads: index,
+                medium: HolderMedium(blobs: MountedBlobs(mount: mount, inner: state.blobs), heads: index),
                 witnessing: MountedWitness(mount: mount, inner: state.witnessing))
         }
     }
@@ -140,12 +142,6 @@ final class MemoryHolderStorage: HolderStorage {
             state.late = []
             state.isIndexLost = true
         }
-    }
-    func completeRebuild(in context: HolderContext) async throws -> Int {
-        let mount = state.withLock(\.mount)
-        let found = try await RebuildIndex(context, trustsTables: state.withLock(\.isIndexLost)).run()
-        if mount?.isDead == false { state.withLock { $0.isIndexLost = false } }
-        return found.unreadable
     }
     func isDegraded() async -> Bool { state.withLock(\.mount)?.isDegraded ?? false }
     /// What the twins confirm is durable.

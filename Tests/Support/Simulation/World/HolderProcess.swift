@@ -72,8 +72,10 @@ final class HolderProcess: Sendable {
                 guard isLife(life) else { return }
                 let connection = world.fabric.holder(id, over: line)
                 let context = context(stores, connection, life: life)
-                if stores.mayLackRows {
-                    let unread = try await storage.completeRebuild(in: context)
+                // It is never closed: a simulated process only ever ends by being killed.
+                let host = HolderHost(stores.opened, stores.medium, context)
+                if !host.isComplete {
+                    let unread = try await host.completeIndex().unreadable
                     guard isLife(life) else { return }
                     // They lie where they were, and come into the index when the disk gives them back.
                     if unread > 0 {

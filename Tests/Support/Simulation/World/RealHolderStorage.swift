@@ -13,9 +13,7 @@ final class RealHolderStorage: HolderStorage {
     private struct Opened: Sendable {
         let life: Int
         let index: IndexOpening.Opened
-        let heads: SavedHeads
         let blobs: FileBlobStore
-        let opening: IndexOpening
     }
     private static let volume = "blobs"
     private let disk: RealDisk
@@ -50,12 +48,12 @@ final class RealHolderStorage: HolderStorage {
             ).open(for: index)
             guard disk.isLife(life) else { throw Crashed() }
             let heads = SavedHeads(index, in: directory.heads, runner: runner)
-            opened.withLock {
-                $0 = Opened(life: life, index: found, heads: heads, blobs: blobs, opening: opening)
-            }
+            opened.withLock { $0 = Opened(life: life, index: found, blobs: blobs) }
+            var medium = HolderMedium(
+                blobs: SizedBlobs(wrapped: blobs, disk: disk, totalBytes: totalBytes), heads: heads)
+            medium.recallHeads = { try await heads.recall() }
             return HolderStores(
-                isIndexLost: directory.isRebuilding, mayLackRows: found.mayLackRows, index: index, heads: heads,
-                blobs: SizedBlobs(wrapped: blobs, disk: disk, totalBytes: totalBytes), witnessing: index)
+                opened: opening.storeIndex(found), index: index, heads: heads, medium: medium, witnessing: index)
         } catch {
             try? await index.close()
             throw error
@@ -90,12 +88,6 @@ final class RealHolderStorage: HolderStorage {
                 return page > 0 ? page * 4096 : min(100, size - 1)
             }
         }
-    }
-    func completeRebuild(in context: HolderContext) async throws -> Int {
-        guard let opened = opened.withLock({ $0 }) else { throw Crashed() }
-        let found = try await opened.opening.complete(opened.index, in: context)
-        try await opened.heads.recall()
-        return found.unreadable
     }
     func isDegraded() async -> Bool {
         guard let opened = opened.withLock({ $0 }) else { return false }

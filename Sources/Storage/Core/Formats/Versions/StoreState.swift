@@ -18,9 +18,9 @@ package struct StoreState: Sendable, Equatable {
         /// For the holder's owners.
         package var text: String {
             switch self {
-            case .hung: "its disk does not respond"
+            case .hung: "its disk or bucket does not respond"
             case .absent: "its disk or bucket is not available"
-            case .unwritable: "its disk is read-only, or has failed a write"
+            case .unwritable: "its store is read-only, or has failed a write"
             case .unreadable: "its disk cannot be read"
             case .missingFiles: "many files are missing from its store"
             }
