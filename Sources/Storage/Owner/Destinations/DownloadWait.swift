@@ -12,8 +12,10 @@ import QuloudCore
 package struct DownloadWait: Sendable, Equatable {
     /// For a destination that is not silent.
     package static let first: Duration = .seconds(8)
+    /// For one that is the last resort.
+    package static let second: Duration = .seconds(30)
     /// From the first request without an answer on.
-    package static let budget: Duration = .seconds(38)
+    package static let budget: Duration = first + second
     package static let pause: Duration = .seconds(30)
     /// A silence that nothing has confirmed for this long is over.
     static let memory: Duration = .seconds(600)
@@ -45,7 +47,7 @@ package struct DownloadWait: Sendable, Equatable {
 
     /// - Parameter start: when the work began that needs the chunk.
     package func retry(at now: Duration, forWorkSince start: Duration) -> Retry {
-        guard let silence, isSilent(at: now) else { return .within(Self.budget - Self.first) }
+        guard let silence, isSilent(at: now) else { return .within(Self.second) }
         let left = silence.since + Self.budget - now
         let isRecent = now - silence.latest < Self.pause
         if silence.latest <= start { return .afresh(ifAlive: isRecent && left <= .zero) }

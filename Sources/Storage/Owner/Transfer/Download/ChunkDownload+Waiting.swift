@@ -2,8 +2,6 @@ import QuloudCore
 
 /// The last resorts, for a chunk that no destination has returned when first asked.
 extension ChunkDownload {
-    /// For an own store that was silent: a disk may have to spin up, or read a sector again and again.
-    private static var storeTimeout: Duration { .seconds(60) }
     private static var unlistedMax: Int { 32 }
 
     /// - Parameter searches: asks all peers who has it.
@@ -39,21 +37,18 @@ extension ChunkDownload {
 
     /// Asks each destination once more, for as long as the table allows.
     private mutating func askAgain() async throws -> Value? {
-        for node in known {
-            let isPeer = destinations[node].kind.isPeer
-            guard isPeer ? isCounting(node) && !isSuspectedSlow(node) : !refusing.contains(node),
-                let timeout = try await retryTimeout(for: node)
-            else { continue }
-            let isProbe = timeout <= DownloadWait.first
-            if let value = try await ask(node, within: isPeer || isProbe ? timeout : Self.storeTimeout) { return value }
+        for node in known where mayHaveIt(node) && !isSuspectedSlow(node) {
+            guard let timeout = try await retryTimeout(for: node) else { continue }
+            if let value = try await ask(node, within: timeout) { return value }
         }
         return nil
     }
 
     /// nil if the destination is not worth asking now.
     private func retryTimeout(for node: NodeID) async throws -> Duration? {
-        switch destinations[node].downloadWait.retry(at: context.time.uptime, forWorkSince: workStart) {
-        case .within(let timeout): return timeout
+        let record = destinations[node]
+        switch record.downloadWait.retry(at: context.time.uptime, forWorkSince: workStart) {
+        case .within(let budget): return record.lastDownloadTimeout(within: budget)
         case .notNow: return nil
         case .probe:
             destinations.apply(.download(.probed), to: node)
@@ -61,7 +56,7 @@ extension ChunkDownload {
         case .afresh(let ifAlive):
             let isFrozen = ifAlive ? try await isFrozen(node) : false
             destinations.apply(.download(isFrozen ? .probed : .restarted), to: node)
-            return isFrozen ? nil : DownloadWait.budget - DownloadWait.first
+            return isFrozen ? nil : record.lastDownloadTimeout(within: DownloadWait.second)
         }
     }
 
@@ -108,7 +103,7 @@ extension ChunkDownload {
         }
         let drawn = unlisted.map { (draw: context.entropy.unit(), node: $0) }.sorted { $0.draw < $1.draw }.map(\.node)
         let turns =
-            nodes.filter(known.contains).map { ($0, DownloadWait.budget - DownloadWait.first) }
+            nodes.filter(known.contains).map { ($0, DownloadWait.second) }
             + drawn.prefix(Self.unlistedMax).map { ($0, isAwaited($0) ? DownloadWait.budget : DownloadWait.first) }
         for (node, timeout) in turns {
             if let value = try await ask(node, within: timeout) { return value }
@@ -139,7 +134,7 @@ extension ChunkDownload {
     /// does so for all: after it, the peer's pace is known or it is taken to be frozen.
     private mutating func askSlow(_ node: NodeID) async throws -> Value? {
         guard networkError == nil else { return nil }
-        let (gate, usual) = (destinations.trialGate(of: node), DownloadWait.budget - DownloadWait.first)
+        let (gate, usual) = (destinations.trialGate(of: node), DownloadWait.second)
         try await gate.enter(Limits.sealedChunkSizeMax)
         defer { gate.leave(Limits.sealedChunkSizeMax) }
         guard isSuspectedSlow(node) else {

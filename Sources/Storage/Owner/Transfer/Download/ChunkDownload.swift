@@ -41,7 +41,12 @@ struct ChunkDownload<Value: Sendable> {
     }
 
     var destinations: SharedDestinationTable { context.destinations }
-    var hasPeers: Bool { known.contains { destinations[$0].kind.isPeer } }
+    var hasPeers: Bool { known.contains(where: isPeer) }
+
+    private func isPeer(_ node: NodeID) -> Bool { destinations[node].kind.isPeer }
+
+    /// An own store may have more than the catalog knows, until it says that it does not.
+    func mayHaveIt(_ node: NodeID) -> Bool { isPeer(node) ? isCounting(node) : !refusing.contains(node) }
 
     /// Whether the catalog counts on the destination for this chunk.
     func isCounting(_ node: NodeID) -> Bool { replicas?.contains { $0.node == node && $0.state.counts } == true }
@@ -66,25 +71,15 @@ struct ChunkDownload<Value: Sendable> {
         return nil
     }
 
-    /// The fastest first, of those that nobody doubts; equals in random order, so that the load spreads.
     private func bestFirst(_ replicas: [Replica]) -> [NodeID] {
-        let peers = replicas.filter { destinations[$0.node].kind.isPeer }.map { ($0.node, Optional($0.state)) }
+        let peers = replicas.filter { isPeer($0.node) }.map { ($0.node, Optional($0.state)) }
         let ranked = (peers + context.stores.attached.map { ($0.id, nil) }).map { node, state in
-            let (record, draw) = (destinations[node], context.entropy.unit())
-            let (doubt, order): (Int, Double) =
-                switch state {
-                case .valid: (0, draw)
-                case .unproved: (0, 1 + draw)
-                case .suspect: (1, draw)
-                case .lost: (2, draw)
-                case nil: (record.kind == .disk ? 3 : 4, draw)
-                }
+            var order = destinations[node].downloadOrder(of: state, draw: context.entropy.unit())
             // It is not marked silent if the broker failed with it, as a cluster does for some seconds.
-            let isAbsent = context.links?.isAbsent(node) == true
-            let lateness = isAbsent ? 2 : record.answersPromptly ? 0 : 1
-            return (node: node, rank: (lateness, doubt, record.paces.downloadRank, order))
+            if context.links?.isAbsent(node) == true { order.lateness = .max }
+            return (node: node, order: order)
         }
-        return ranked.sorted { $0.rank < $1.rank }.map(\.node)
+        return ranked.sorted { $0.order < $1.order }.map(\.node)
     }
 
     private mutating func loadReplicas() async throws(CatalogError) -> [Replica] {
@@ -95,14 +90,11 @@ struct ChunkDownload<Value: Sendable> {
     private mutating func askUnlessSilent(_ node: NodeID) async throws -> Value? {
         var isSilent: Bool { destinations[node].downloadWait.isSilent(at: context.time.uptime) }
         guard !isSilent else { return nil }
-        let record = destinations[node]
-        let timeout = record.kind == .bucket ? DownloadWait.budget : DownloadWait.first
-        guard record.kind.isPeer, record.paces.download.speed == nil else {
-            return try await ask(node, within: timeout)
-        }
+        let timeout = destinations[node].firstDownloadTimeout
+        guard destinations[node].isOnTrial else { return try await ask(node, within: timeout) }
         let (gate, bytes) = (destinations.trialGate(of: node), expectedBytes)
         try await gate.enter(bytes)
-        guard destinations[node].paces.download.speed == nil else {
+        guard destinations[node].isOnTrial else {
             gate.leave(bytes)
             return try await ask(node, within: timeout)
         }
@@ -114,7 +106,7 @@ struct ChunkDownload<Value: Sendable> {
 
     /// Asks one destination, and tells the table how that went.
     mutating func ask(_ node: NodeID, within timeout: Duration) async throws -> Value? {
-        guard networkError == nil || !destinations[node].kind.isPeer else { return nil }
+        guard networkError == nil || !isPeer(node) else { return nil }
         let start = context.time.uptime
         let wasBusy = busy.remove(node) != nil
         do {
@@ -165,11 +157,9 @@ struct ChunkDownload<Value: Sendable> {
         let limit = isLocal ? nil : context.limits.down
         try await limit?.pass(size)
         let start = time.uptime
-        let (allowance, passage) = destinations.measure(node) { paces in
-            (paces.download.allowance(for: Limits.sealedChunkSizeMax), paces.download.begin(expectedBytes, now: start))
-        }
+        let timeout = timeout + destinations[node].downloadAllowance
+        let passage = destinations.measure(node) { $0.download.begin(expectedBytes, now: start) }
         do {
-            let timeout = kind == .disk ? timeout : timeout + allowance
             let value = try await NodeRequests(context).retrieve(chunk, from: node, timeout: timeout) { bytes in
                 limit?.charge(bytes.count - size)
                 return body(bytes)
@@ -181,7 +171,7 @@ struct ChunkDownload<Value: Sendable> {
             let isLate = (error as? FabricError)?.kind == .timeout
             if (error as? FabricError)?.isOfBroker == true { limit?.charge(-size) }
             destinations.measure(node) { isLate ? $0.download.giveUp(passage) : $0.download.forget(passage) }
-            if isLate || Task.isCancelled, kind.isPeer, destinations[node].paces.download.speed == nil {
+            if isLate || Task.isCancelled, destinations[node].isOnTrial {
                 destinations.apply(.download(.abandoned(bytes: size, askedAt: start)), to: node)
             }
             throw error
@@ -193,7 +183,7 @@ struct ChunkDownload<Value: Sendable> {
     func failure(besides pieces: ChunkUnavailable? = nil) -> any Error {
         if let networkError { return networkError }
         let closed = context.stores.all.filter { $0.attached == nil }
-        let silent = known.filter { failures[$0] == nil && (isCounting($0) || !destinations[$0].kind.isPeer) }
+        let silent = known.filter { failures[$0] == nil && mayHaveIt($0) }
         let nodes = Set(failures.keys).union(silent).subtracting(closed.map(\.id)).sorted()
         let attempts = nodes.map { node in
             let (record, failure) = (destinations[node], failures[node] ?? "does not respond")
