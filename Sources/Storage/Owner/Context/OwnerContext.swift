@@ -99,10 +99,7 @@ package final class OwnerContext: Sendable {
         stores = scratch == nil ? other.stores : OwnStores(other.destinations)
         client = DestinationClient(
             other.client.network, settings, policy: policy ?? other.policy, stores: stores, time: other.time)
-        // The limit on uploads is meant for the line, which an export does not use for them.
-        limits =
-            client.policy.exportDisk == nil
-            ? other.limits : LinkLimits(up: LinkLimits.none(other.time).up, down: other.limits.down)
+        limits = other.limits
         auditSecret = other.auditSecret
         told = scratch == nil ? other.told : ToldPieces()
         seenLeases = scratch == nil ? other.seenLeases : SeenLeases()
@@ -122,7 +119,7 @@ package final class OwnerContext: Sendable {
     /// Tells of a broker that is waited for.
     package var broker: BrokerWatch { client.network.watch }
     /// nil where everything goes through the broker.
-    var links: (any DirectLinks)? { isExporting ? nil : client.network.links }
+    var links: (any DirectLinks)? { policy.exportDisk == nil ? client.network.links : nil }
 
     /// Whether routine work that is not overdue has to wait for the daily hour.
     package var isQuietTime: Bool { settings.dailyHour?.contains(time.now) == false }
@@ -148,17 +145,13 @@ package final class OwnerContext: Sendable {
 
     /// The same with other settings.
     package func with(_ settings: OwnerSettings) -> OwnerContext {
-        OwnerContext(self, isExporting ? settings.forExport : settings)
+        OwnerContext(self, policy.exportDisk == nil ? settings : settings.forExport)
     }
 
     /// The same, asking by another policy.
     package func with(_ policy: RequestPolicy) -> OwnerContext {
         OwnerContext(self, settings, policy: policy)
     }
-
-    package var isExporting: Bool { policy.exportDisk != nil }
-
-    func mayUpload(to node: NodeID) -> Bool { policy.exportDisk.map { $0.node == node } ?? true }
 
     /// The same with other keys.
     /// - Parameter scratch: a new catalog, for reading what somebody else shares.

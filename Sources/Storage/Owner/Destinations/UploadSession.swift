@@ -23,6 +23,7 @@ package final class UploadSession: Sendable {
     /// The strangers' account, once something was offered there.
     private let account = Latest<BrokerChannel?>(nil)
     private let offered = Mutex<Set<ChunkID>>([])
+    private let offersUnderWay = Latest(0)
 
     fileprivate init(
         _ client: DestinationClient, _ mailbox: MailboxID, local: (any HolderChannel)?, limits: [RateLimit]
@@ -37,6 +38,11 @@ package final class UploadSession: Sendable {
     /// A chunk is on its way over a link, so its holder cannot have confirmed it yet.
     package var isUploading: Bool { !isLocal && client.network.links?.isUploading == true }
 
+    /// The same, or an offer is on its way or waits for a rate limit. Not one that waits for the broker.
+    package var isSending: Bool {
+        isUploading || offersUnderWay.value > 0 && (isLocal || !client.network.watch.isInTrouble)
+    }
+
     /// Rises when tickets may have been lost: the broker was away, or a link broke before its holder had the chunks.
     package var disruptions: Int {
         isLocal ? 0 : client.network.watch.mended + (client.network.links?.interruptions ?? 0)
@@ -50,6 +56,8 @@ package final class UploadSession: Sendable {
     @discardableResult
     package func offer(_ offers: [Offer]) async throws(FabricError) -> Set<ChunkID> {
         guard let channel else { throw DestinationClient.noNetwork }
+        offersUnderWay.update { $0 += 1 }
+        defer { offersUnderWay.update { $0 -= 1 } }
         let chunks = offers.chunks.map(\.id)
         offered.withLock { $0.formUnion(chunks) }
         let strangers = isLocal || client.settings.strangers?.account == nil ? nil : client.settings.strangers

@@ -10,7 +10,7 @@ extension Discovery {
     ) async throws -> [Announcement] {
         let (group, quorum) = (try await context.holderGroup(), context.settings.places)
         var answers: [Announcement]
-        if group.isLarge, !context.isExporting {
+        if group.isLarge, context.policy.exportDisk == nil {
             let named = try await ask(group.members, of: group, quorum: quorum, first: first).answers
             if group.suffices(named, doubting: doubted.union(context.clock.off.keys)) { return named }
             answers = try await holders(expecting: expected)
@@ -19,7 +19,7 @@ extension Discovery {
         } else {
             answers = try await holders(expecting: expected, quorum: quorum, first: first)
         }
-        guard group.isLarge(with: answers), !context.isExporting else { return answers }
+        guard group.isLarge(with: answers), context.policy.exportDisk == nil else { return answers }
         try context.clock.check()
         try await context.catalog.saw(answers.map { $0.known(at: context.time.now) })
         return group.choose(from: answers, doubting: doubted.union(context.clock.off.keys))

@@ -2,7 +2,7 @@ import QuloudCore
 
 extension OwnerContext {
     package func isStranger(_ node: NodeID) -> Bool {
-        settings.strangers?.contains(node) == true && stores.isPeer(node) && !(isExporting && mayUpload(to: node))
+        settings.strangers?.contains(node) == true && stores.isPeer(node) && policy.exportDisk?.node != node
     }
 
     /// Whether its announcements and receipts count. A stranger has no label, with which it could pose as a friend.

@@ -153,14 +153,4 @@ extension OwnerContext {
             replicas[$0, default: []].contains { $0.state.counts && !absent.contains($0.node) }
         }
     }
-
-    /// For work that own stores can do by themselves: if the broker is away now, it is not waited for.
-    package func makingDoWithStores() async -> OwnerContext {
-        await with(client.policyWithStores())
-    }
-
-    /// Whether work can go on with own stores after this error.
-    package func isOnlyOfNetwork(_ error: any Error) -> Bool {
-        client.goesOnWithStores(after: error)
-    }
 }

@@ -97,8 +97,6 @@ extension Placer {
         await settle(given)
         guard !calls.isEmpty else { return }
         let offers = try await TicketWriter(context: context, target: target, mailbox: mailbox.id).offers(for: calls)
-        offering += 1
-        defer { offering -= 1 }
         for lost in try await session.offer(offers) { forgetPassages(of: lost) }
     }
 }

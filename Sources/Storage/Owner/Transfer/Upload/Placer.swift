@@ -102,8 +102,6 @@ actor Placer {
     nonisolated let window: Latest<Int>
     /// For how long the target has had work, and has made no progress.
     var idle = Duration.zero
-    /// Offers that are on their way, or wait for a rate limit.
-    var offering = 0
     private var hasRested = false
 
     /// - Parameters:
