@@ -272,7 +272,7 @@ private final class Estate: Sendable {
         let keys = try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: 5, count: OwnerKeys.rootCount)))
         _ = try await estate.service.changeRoot(to: keys) { _ in }
         let context = OwnerContext(
-            keys: keys, catalog: old.catalog, fabric: old.fabric, time: old.time, entropy: old.entropy,
+            keys: keys, catalog: old.catalog, fabric: estate.fabric.owner(), time: old.time, entropy: old.entropy,
             settings: old.settings, ownNode: nil)
         let service = OwnerService(context, tree: estate.service.tree, extensions: ExtensionList([SharingExtension()]))
         try TrustService(service).trusts.resume(["papers": try #require(saved)]) { _ in }

@@ -38,9 +38,9 @@ package final class UploadSession: Sendable {
     /// A chunk is on its way over a link, so its holder cannot have confirmed it yet.
     package var isUploading: Bool { !isLocal && client.network.links?.isUploading == true }
 
-    /// The same, or an offer is on its way or waits for a rate limit. Not one that waits for the broker.
+    /// The same, or an offer crosses the internet line or waits for a rate limit. Not one that waits for the broker.
     package var isSending: Bool {
-        isUploading || offersUnderWay.value > 0 && (isLocal || !client.network.watch.isInTrouble)
+        isUploading || offersUnderWay.value > 0 && !limits.isEmpty && (isLocal || !client.network.watch.isInTrouble)
     }
 
     /// Rises when tickets may have been lost: the broker was away, or a link broke before its holder had the chunks.

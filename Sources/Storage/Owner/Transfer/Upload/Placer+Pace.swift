@@ -36,10 +36,9 @@ extension Placer {
     /// Counts `step` as idle if the target has work and nothing shows that it advances.
     func noteWaiting(_ step: Duration) -> StallRule.Wait {
         let hasWork = queued > 0 || closed
-        let isOffering = offering > 0 && target.usesLine && !(target.isPeers && context.broker.isInTrouble)
         if !hasWork {
             idle = .zero
-        } else if !isOffering, !session.isUploading, !awaitsFurtherHolders {
+        } else if !session.isSending, !awaitsFurtherHolders {
             idle += step
         }
         return StallRule.Wait(idle: idle, allowance: target.usesLine ? lineAllowance : .zero)
