@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudFiles
 import QuloudHolder
 import QuloudLinks
 import QuloudMembership
@@ -85,9 +86,11 @@ final class DestinationNetwork: Sendable {
             settings.desks = HolderSettings.desksWithLinks
         }
         let logger = stage.logger(peer.name)
+        let watchdog = DiskWatchdog("/data/blobs", time: stage.clock)
         let context = HolderContext(
             keys: peer.keys, index: peer.index, heads: peer.index,
-            blobs: FaultyBlobs(base: peer.blobs, faults: peer.faults), fabric: fabric, time: stage.clock,
+            blobs: FaultyBlobs(base: peer.blobs, faults: peer.faults, watchdog: watchdog), fabric: fabric,
+            time: stage.clock,
             entropy: stage.freshEntropy(), settings: settings, isOwn: { _ in false }, witnessing: peer.witnessed,
             note: logger.noting)
         let service = HolderService(context, scrubWithin: .seconds(30 * 86_400), logger: logger)

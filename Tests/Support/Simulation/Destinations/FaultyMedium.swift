@@ -5,8 +5,7 @@ import QuloudFiles
 struct FaultyBlobs: BlobStore {
     let base: any BlobStore
     let faults: MediumFaults
-    /// Nil for a peer, whose holder watches its disk by itself.
-    var watchdog: DiskWatchdog?
+    let watchdog: DiskWatchdog
 
     var appends: Bool { base.appends }
 
