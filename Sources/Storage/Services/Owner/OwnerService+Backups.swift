@@ -17,7 +17,7 @@ extension OwnerService {
 
         var task = task
         task.isRereadable = source == nil
-        let retried = try await RetriedBackup(task, of: tree, in: context)
+        let retried = try await RetriedWork(task, of: tree, in: context)
         do {
             let result = try await makingSpace(for: retried, isRepeatable: task.isRereadable, observer) {
                 try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {

@@ -13,14 +13,14 @@ extension OwnerService {
     /// Must not be called during other work of this service, because freeing space waits for its turn.
     /// - Parameter isRepeatable: false for work that can only be done once. The space is then freed for the next.
     func makingSpace<Value>(
-        for backup: RetriedBackup? = nil, isRepeatable: Bool = true, _ observer: @escaping Observer,
+        for retried: RetriedWork? = nil, isRepeatable: Bool = true, _ observer: @escaping Observer,
         _ work: () async throws -> Value
     ) async throws -> Value {
         do {
             return try await work()
         } catch  where error is any PeerError || error is FabricError {
             // With several destinations, the error is that of the last one to fail.
-            guard try await freeSpace(in: fullStores, for: backup, observer), isRepeatable else { throw error }
+            guard try await freeSpace(in: fullStores, for: retried, observer), isRepeatable else { throw error }
             return try await work()
         }
     }
@@ -37,7 +37,7 @@ extension OwnerService {
     }
 
     /// Returns whether any space was freed. A failure is reported, and does not hide that the store is full.
-    func freeSpace(in stores: [KnownStore], for backup: RetriedBackup? = nil, _ observer: @escaping Observer)
+    func freeSpace(in stores: [KnownStore], for retried: RetriedWork? = nil, _ observer: @escaping Observer)
         async throws -> Bool
     {
         guard !stores.isEmpty else { return false }
@@ -46,7 +46,7 @@ extension OwnerService {
             return try await taking(.pruning, observer) { observer in
                 let running = turnstile.subjects(of: .backup)
                 let prune = try await history.watching {
-                    try await StorePrune(context, running: running, retried: backup)
+                    try await StorePrune(context, running: running, retried: retried)
                 }
                 var hasFreed = false
                 for store in stores where try await freeSpace(in: store, by: prune, context, observer) {

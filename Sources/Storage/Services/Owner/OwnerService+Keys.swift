@@ -26,7 +26,18 @@ extension OwnerService {
 
     /// Moves what is there into the newest epoch of a vault.
     package func reseal(_ vault: String, observer: @escaping Observer) async throws -> ResealResult {
-        let result = try await taking(.resealing, observer) { _ in
+        let result = try await makingSpace(for: RetriedWork(in: context), observer) {
+            try await resealOnce(vault, observer)
+        }
+        let (snapshots, chunks) = (Wording.count(result.snapshots, "snapshot"), Wording.count(result.chunks, "chunk"))
+        logger.tell(
+            .snapshotsResealed, "re-encrypted \(snapshots) (\(chunks)) in vault \(vault)",
+            [.snapshots: .integer(result.snapshots), .chunks: .integer(result.chunks), .vault: .string(vault)])
+        return result
+    }
+
+    private func resealOnce(_ vault: String, _ observer: @escaping Observer) async throws -> ResealResult {
+        try await taking(.resealing, observer) { _ in
             try await history.watching {
                 let isAnnounced = try await context.vaults.all().current(vault)?.takesEarlier == true
                 let result = try await Reseal(context, tree: tree) { settings(of: $0) }.run(vault) {
@@ -39,10 +50,5 @@ extension OwnerService {
                 return result
             }
         }
-        let (snapshots, chunks) = (Wording.count(result.snapshots, "snapshot"), Wording.count(result.chunks, "chunk"))
-        logger.tell(
-            .snapshotsResealed, "re-encrypted \(snapshots) (\(chunks)) in vault \(vault)",
-            [.snapshots: .integer(result.snapshots), .chunks: .integer(result.chunks), .vault: .string(vault)])
-        return result
     }
 }

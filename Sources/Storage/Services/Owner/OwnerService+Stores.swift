@@ -13,12 +13,15 @@ extension OwnerService {
 
     func fillStores(_ observer: @escaping Observer) async throws {
         let context = await workContext()
+        let behind = context.stores.ids.subtracting(try await currentStores())
         try await takingTurns(.healing, observer) { observer, turn in
             try await history.watching {
                 try await HistoryGuard(context).check()
                 try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
             }
         }
+        // It may have lacked only the head, which no upload accounts for.
+        context.destinations.apply(.writeSucceeded, to: behind.intersection(try await currentStores()))
         _ = try await history.watching { try await ReleaseChunks(context).run(at: context.stores.ids) }
     }
 

@@ -5,7 +5,7 @@ import QuloudOwner
 extension Failure {
     /// The hints of `BlobStoreError` are about a holder's volume.
     package init(ofStore error: any Error) {
-        guard let error = error as? BlobStoreError, error.kind != .full else {
+        guard let error = error as? BlobStoreError else {
             self.init(explaining: error)
             return
         }
@@ -14,6 +14,7 @@ extension Failure {
             case .busy, .unresponsive, .unreachable:
                 "check the disk, mount or service; a running node resumes by itself once it responds"
             case .unreadable: "check the disk or service; a running node keeps trying"
+            case nil where error.kind == .full: "free some space there, or raise the bucket's cap, and try again"
             case .refused, .readOnly, nil: "`quloud help stores` explains the settings of a store"
             }
         self.init(.failed, error.description, hint: hint)

@@ -12,9 +12,9 @@ package struct StorePrune: Sendable {
 
     /// - Parameters:
     ///   - running: as for `Prune`.
-    ///   - retried: a backup that has just found the store full. It would upload again whatever it loses here.
+    ///   - retried: work that has just found the store full. It would upload again whatever it loses here.
     /// - Throws: as `Prune.run`.
-    package init(_ context: OwnerContext, running: Set<String>, retried: RetriedBackup?) async throws {
+    package init(_ context: OwnerContext, running: Set<String>, retried: RetriedWork?) async throws {
         try await Prune(context).requireWholeHistory()
         var wanted = WantedChunks(context)
         try await wanted.addHistory()
@@ -79,16 +79,21 @@ package struct StorePrune: Sendable {
     }
 }
 
-/// A backup that is tried again once space has been freed.
-package struct RetriedBackup: Sendable {
-    let series: String
+/// Work that is tried again once space has been freed.
+package struct RetriedWork: Sendable {
     /// The highest chunk number before it began.
     let lastChunkBefore: Int
-    /// Whether it is to save a file, and the file still has this stamp.
-    let saves: @Sendable (SystemPath, FileStamp) async -> Bool
+    /// For a backup: its series, and whether it is to save a file that still has this stamp.
+    var backup: (series: String, saves: @Sendable (SystemPath, FileStamp) async -> Bool)?
+
+    /// To be made before the first attempt.
+    package init(in context: OwnerContext) async throws(CatalogError) {
+        lastChunkBefore = try await context.catalog.lastChunkNumber()
+    }
 
     /// What earlier attempts have uploaded of the large files that it still has to save.
     fileprivate func resumedFiles(in context: OwnerContext) async throws(CatalogError) -> [FileProgress] {
+        guard let (series, saves) = backup else { return [] }
         var resumed: [FileProgress] = []
         for file in try await context.fileProgress(of: series) {
             if let stamp = file.stamp, await saves(SystemPath().appending(file.path), stamp) { resumed.append(file) }
