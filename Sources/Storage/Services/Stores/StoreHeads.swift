@@ -20,6 +20,8 @@ package final class StoreHeads: HeadStore {
     private let turn = AsyncLock()
     /// Called for a head that another machine has written since this one last looked.
     let onNews = Latest<@Sendable () async -> Void>({})
+    /// Called when a head does not fit. The owner gets no answer then, which would not tell it why.
+    let onFull = Latest<@Sendable () -> Void>({})
     private static let folder = "heads"
     private static let earlierMax = 64
 
@@ -60,7 +62,10 @@ package final class StoreHeads: HeadStore {
         written.withLock { $0 = [name] }
         do {
             try await medium.write(SavedHead(vouchers: [], record: record).bytes, as: "\(Self.folder)/\(name)")
-        } catch { throw .failed(error.description) }
+        } catch {
+            if error.kind == .full { onFull.value() }
+            throw .failed(error.description)
+        }
         newest.withLock { $0 = (name, record) }
         // What is left over goes with the next head.
         for file in Self.surplus(among: try await files(of: key), at: moment) {

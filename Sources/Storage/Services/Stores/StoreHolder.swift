@@ -28,8 +28,9 @@ final class StoreHolder: AttachedStore {
         let queues = LocalQueues(member: member, time: owner.time)
         let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
         let isClosed = Latest(false)
-        reserve = sharesDisk ? 1 << 30 : 64 << 20
+        reserve = OwnStore.reserve(sharesDisk: sharesDisk)
         heads = StoreHeads(on: medium) { note(Note(.ownStoreFailed, subject: "store \(store.name)", $0)) }
+        heads.onFull.set { [table = owner.destinations] in table.apply(.full(nil), to: store.id) }
         var settings = Self.settings(on: medium, reserve: reserve)
         settings.emptiesTrashEarly = writeObstacle == nil
         let context = HolderContext(
@@ -69,7 +70,11 @@ final class StoreHolder: AttachedStore {
         for name in StoreKeyFile.names {
             let bytes = try? await medium.read(name)
             guard bytes.flatMap(StoreKeyFile.init)?.open(with: keys)?.name != key.name else { continue }
-            try await medium.write(StoreKeyFile(key, for: keys).bytes, as: name)
+            let sealed = try StoreKeyFile(key, for: keys).bytes
+            do { try await medium.write(sealed, as: name) } catch {
+                if error.kind == .full { heads.onFull.value() }
+                throw error
+            }
         }
     }
 

@@ -85,7 +85,8 @@ extension StoreStatus {
         let held = summary.stores.first { $0.holder.node.id == store.id }
         let status = known.status
         // Being busy is no problem before the deadline.
-        let failure = status.state == .busy ? status.writability.cause : status.cause
+        let cause = status.state == .busy ? status.writability.cause : status.cause
+        let failure = cause ?? (status.state == .full ? known.noSpaceFailure : nil)
         self.init(
             name: store.name, node: store.id.description, place: store.site.place, state: State(known),
             destination: DestinationStatus(status),
