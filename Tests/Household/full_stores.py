@@ -3,8 +3,10 @@
 import errno
 import os
 
+import peers
 import readme
 from disks import Disk
+from machine import Machine
 from own_buckets import Cloud
 from own_stores import catches_up, findings, new_machine
 from s3_servers import BUCKET, Garage
@@ -104,4 +106,57 @@ def story(internet):
     yield a_capped_bucket_takes_backups_after_a_forget
 
 
-STORIES = {"full-stores": story}
+def at_any_moment(internet):
+    disk, nas = Disk(internet, "usb", megabytes=120), started(internet, "nas")
+    disk.plug(nas)
+    nas.sudo("quloud stores add usb /mnt/usb")
+
+    def a_disk_fills_up_before_the_first_backup():
+        filler = fill(disk)
+        write(nas, "/srv/letters/file", 10_000)
+        nas.sudo("quloud backup /srv/letters", 3).says("store usb is full: its disk has no space left")
+        filler.unlink()
+        nas.sudo("quloud backup /srv/letters")
+
+    def a_full_disk_keeps_its_phrase_and_serves_a_recovery():
+        filler = fill(disk)
+        nas.sudo("quloud key rotate", 3).says("store usb is full")
+        nas.sudo("quloud --data-dir /srv/new-node recover --from /mnt/usb --words-file -", given=" ".join(nas.words))
+        expect_restores(nas, "latest --data-dir /srv/new-node", "/srv/letters/file")
+        filler.unlink()
+        nas.sudo("quloud key rotate")
+
+    def a_second_disk_catches_up_once_it_has_space():
+        back_up(nas, "/srv/photos", 3 * MB)
+        second = Disk(internet, "second", megabytes=120)
+        second.plug(nas, "/mnt/second")
+        nas.sudo("quloud stores add second /mnt/second")
+        catches_up(nas, "second")
+        filler = fill(second)
+        write(nas, "/srv/photos/more", 3 * MB)
+        nas.sudo("quloud backup /srv/photos", None).says("second is full")
+        expect("own_store_full" in findings(nas), "status says so")
+        filler.unlink()
+        catches_up(nas, "second")
+        expect("own_store_full" not in findings(nas), "the finding has ended")
+
+    def a_friend_with_a_full_disk_is_not_asked_for_quota():
+        hub = peers.found(internet)
+        friend, owner = peers.add_member(hub, "friend", 1), Machine(hub.home, "owner")
+        peers.join(hub, owner, 1)
+        readme.start(owner)
+        friend.sudo("quloud config set holder.reserve_free 1000TiB")
+        write(owner, "/srv/photos/file", MB)
+        refused = owner.sudo("quloud backup /srv/photos", 3).says("friend is full: only the reserve")
+        expect("quota" not in refused.text, "the hint does not mention a quota")
+        owner.sudo("quloud status", None).says("friend is full: only the reserve")
+        friend.sudo("quloud config set holder.reserve_free 0")
+        owner.sudo("quloud backup /srv/photos")
+
+    yield a_disk_fills_up_before_the_first_backup
+    yield a_full_disk_keeps_its_phrase_and_serves_a_recovery
+    yield a_second_disk_catches_up_once_it_has_space
+    yield a_friend_with_a_full_disk_is_not_asked_for_quota
+
+
+STORIES = {"full-stores": story, "full-at-any-moment": at_any_moment}
