@@ -24,6 +24,7 @@ private final class NodeSet: Sendable {
 /// An owner with the vault `papers`, its heir Mia, and four holders, of which the last is not a trustee.
 private final class Estate: Sendable {
     let time = TestTime.virtual
+    let fabric: SimulatedFabric
     let nodes: [NodeID]
     let service: OwnerService
     /// Holders that ignore requests about deeds and keys.
@@ -35,7 +36,7 @@ private final class Estate: Sendable {
     private let running: [Task<Void, Never>]
 
     init(delay: Duration = .zero, adjusting adjust: (inout OwnerSettings) -> Void = { _ in }) async throws {
-        let fabric = SimulatedFabric(time: time)
+        fabric = SimulatedFabric(time: time)
         var (nodes, running) = ([NodeID](), [Task<Void, Never>]())
         for number: UInt8 in 1...4 {
             let keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
