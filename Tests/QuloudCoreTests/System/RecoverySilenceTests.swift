@@ -23,7 +23,7 @@ extension SystemTests {
                 owner.tree.write("/home/file", testBytes(200_000))
                 let snapshot = try await owner.backup().snapshot
                 let again = try world.owner { $0.quorum = 1 }
-                let context = again.context.with(ShiftedTime(base: world.time, by: .seconds(lead)))
+                let context = again.context(with: ShiftedTime(base: world.time, by: .seconds(lead)))
                 let (target, notes) = (InMemoryTree(), Shared<[Note]>([]))
                 let found = try await Recover(context) { activity in
                     if case .note(let note) = activity { notes.withLock { $0.append(note) } }

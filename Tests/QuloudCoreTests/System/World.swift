@@ -261,12 +261,12 @@ struct ShiftedTime: TimeSource {
     func sleep(for duration: Duration) async throws { try await base.sleep(for: duration) }
 }
 
-extension OwnerContext {
-    /// The same on a machine with another clock.
-    func with(_ time: any TimeSource) -> OwnerContext {
+extension TestOwner {
+    /// Its context on a machine with another clock.
+    func context(with time: any TimeSource) -> OwnerContext {
         OwnerContext(
-            keys: keys, catalog: catalog, fabric: fabric, time: time, entropy: entropy, settings: settings,
-            ownNode: ownNode)
+            keys: context.keys, catalog: catalog, fabric: connection, time: time, entropy: context.entropy,
+            settings: context.settings, ownNode: context.ownNode)
     }
 }
 

@@ -13,7 +13,7 @@ extension SystemTests {
                 owner.tree.write("/home/file", testBytes(200_000))
                 try await owner.backup()
                 for lead in [.seconds(200 * 86_400), .zero - .seconds(3 * 86_400)] as [Duration] {
-                    let context = owner.context.with(ShiftedTime(base: world.time, by: lead))
+                    let context = owner.context(with: ShiftedTime(base: world.time, by: lead))
                     for _ in 0..<2 {
                         let error = await #expect(throws: ClockIsOff.self) {
                             try await Audit(context, tree: owner.tree, observer: { _ in }).run(.all(on: nil))
@@ -37,14 +37,14 @@ extension SystemTests {
                 owner.tree.write("/home/file", testBytes(200_000))
                 let snapshot = try await owner.backup().snapshot
                 for lead in [600, -86_400] {
-                    let context = owner.context.with(ShiftedTime(base: world.time, by: .seconds(lead)))
+                    let context = owner.context(with: ShiftedTime(base: world.time, by: .seconds(lead)))
                     let error = await #expect(throws: ClockIsOff.self) {
                         try await Backup(context, tree: owner.tree, observer: { _ in }).run(
                             BackupTask([InMemoryTree.path("/home")]))
                     }
                     #expect(error.map { abs($0.lead.components.seconds - Int64(lead)) < 5 } == true)
                     let (target, notes) = (InMemoryTree(), Shared<[Note]>([]))
-                    let restoring = owner.context.with(ShiftedTime(base: world.time, by: .seconds(lead)))
+                    let restoring = owner.context(with: ShiftedTime(base: world.time, by: .seconds(lead)))
                     _ = try await Restore(restoring, target: target.restoring(into: "/out")) { activity in
                         if case .note(let note) = activity { notes.withLock { $0.append(note) } }
                     }.run(snapshot, select: [])
