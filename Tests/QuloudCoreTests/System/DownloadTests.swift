@@ -9,12 +9,12 @@ import Testing
 private final class HolderAsStore: AttachedStore {
     let node: KnownNode
     let writeObstacle: String? = nil
-    let fabric: any HolderChannel
+    let channel: any HolderChannel
 
     @discardableResult
     init(_ holder: TestHolder, named name: String, at place: String, of owner: TestOwner) {
         node = KnownNode(id: holder.id, agreementKey: holder.keys.agreementKey, label: "", lastSeen: owner.time.now)
-        fabric = BrokerChannel(owner.connection)
+        channel = BrokerChannel(owner.connection)
         owner.context.stores.configure(
             [OwnStore(name, id: holder.id, at: StoreSite(place))], records: [:], now: owner.time.now)
         owner.context.stores.change(holder.id) { $0.attached = self }

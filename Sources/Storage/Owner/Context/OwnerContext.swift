@@ -177,7 +177,7 @@ extension DestinationClient {
             storeChannel: { (node) throws(FabricError) in
                 guard let store = stores[node] else { return nil }
                 guard let holder = store.attached else { throw FabricError(.nobody, store.absence) }
-                return holder.fabric
+                return holder.channel
             }, hasOpenStores: { !stores.attached.isEmpty })
     }
 }

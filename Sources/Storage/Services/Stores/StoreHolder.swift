@@ -7,7 +7,7 @@ import QuloudOwner
 final class StoreHolder: AttachedStore {
     let node: KnownNode
     let writeObstacle: String?
-    let fabric: any OwnerFabric
+    let channel: any HolderChannel
     let medium: any StoreMedium
     let host: HolderHost
     var context: HolderContext { host.context }
@@ -42,9 +42,7 @@ final class StoreHolder: AttachedStore {
                 note(Note(said.event, subject: "store \(store.name)\(subject)", said.text))
             })
         context.owners.note(.own, of: member)
-        var local = LocalFabric(
-            network: EmptyNetwork(time: owner.time), queues: queues, disk: AnswerQuestions(context), member: member)
-        local.obstacle = {
+        channel = LocalChannel(to: AnswerQuestions(context), over: queues, isBucket: store.site.isBucket) {
             (isClosed.value ? "it is no longer there" : context.watch.problem).map { FabricError(.failed, $0) }
         }
         node = KnownNode(id: keys.id, agreementKey: keys.agreementKey, label: "", lastSeen: owner.time.now)
@@ -54,7 +52,6 @@ final class StoreHolder: AttachedStore {
         parts.close = medium.close
         host = HolderHost(index, parts, context)
         host.start { await AcceptChunks(context).run() }
-        fabric = local
         self.writeObstacle = writeObstacle
         self.medium = medium
         self.isClosed = isClosed

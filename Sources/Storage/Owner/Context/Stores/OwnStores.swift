@@ -7,7 +7,7 @@ package protocol AttachedStore: AnyObject, Sendable {
     /// Why nothing is written to it; nil if it may be.
     var writeObstacle: String? { get }
     /// Reaches this holder, and no other.
-    var fabric: any OwnerFabric { get }
+    var channel: any HolderChannel { get }
     /// Lets `work` use the space that is kept free, so that a full store can still take a shorter history.
     func usingReserve<Value: Sendable>(_ work: @Sendable () async throws -> Value) async rethrows -> Value
     /// Has the store's key file open with these keys from now on.

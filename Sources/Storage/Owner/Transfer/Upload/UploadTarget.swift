@@ -27,7 +27,7 @@ struct UploadTarget: Sendable {
     init?(_ store: KnownStore, of context: OwnerContext) {
         guard let holder = store.writable else { return nil }
         self.store = store
-        local = holder.fabric
+        local = holder.channel
         links = nil
         settings = context.settings.forStore(store.store)
         limits = store.store.site.isBucket ? [settings.up, context.limits.up].compactMap(\.self) : []
