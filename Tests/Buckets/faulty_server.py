@@ -1,9 +1,10 @@
 """A small S3 server in memory, on loopback, that misbehaves on request. It checks every signature.
 
-Prints its endpoint, and serves until standard input ends. Two objects control it:
+Prints its endpoint, and serves until standard input ends. Three objects control it:
 
     PUT faults      lines of "METHOD PART-OF-TARGET COUNT FAULT"; a fault is STATUS:CODE or a name from this file
     GET requests    a line "CLIENT-PORT METHOD TARGET" for each request since then
+    PUT emptied     deletes all objects
 
 Listings use every freedom that S3 has: pages of three keys, an empty page before each, and tokens that need escaping.
 """
@@ -79,6 +80,9 @@ class Handler(BaseHTTPRequestHandler):
         elif path.endswith("/faults"):
             faults[:], requests[:] = [line.split() for line in body.decode().splitlines()], []
             self.reply(200, headers=ETAG)
+        elif path.endswith("/emptied"):
+            objects.clear()
+            self.reply(200, headers=ETAG)
         elif path.endswith("/requests"):
             self.reply(200, "\n".join(requests).encode(), ETAG)
         elif (fault := self.next_fault()) == "signed" and self.headers["x-amz-content-sha256"] == "UNSIGNED-PAYLOAD":
@@ -109,9 +113,9 @@ class Handler(BaseHTTPRequestHandler):
         else:
             self.refuse(404, "NoSuchKey")
 
-    def send_part(self, content, first, last):
+    def send_part(self, content, first, last, status=206):
         if part := content[first:last + 1]:
-            self.reply(206, part, ETAG | {"Content-Range": f"bytes {first}-{first + len(part) - 1}/{len(content)}"})
+            self.reply(status, part, ETAG | {"Content-Range": f"bytes {first}-{first + len(part) - 1}/{len(content)}"})
         else:
             self.refuse(416, "InvalidRange")
 
@@ -142,6 +146,11 @@ class Handler(BaseHTTPRequestHandler):
                 self.reply(200, b"half", ETAG | {"Content-Length": 8 if fault == "cut" else None})
             case "portal" | "proxy":
                 self.reply(200 if fault == "portal" else 404, b"<html>Sign in</html>")
+            case "range-as-200":
+                first, last = map(int, self.headers["Range"].removeprefix("bytes=").split("-"))
+                self.send_part(objects[self.path], first, last, status=200)
+            case "unlisted":
+                self.reply(200, b"<ListBucketResult><IsTruncated>false</IsTruncated></ListBucketResult>")
             case "broken-xml":
                 self.reply(200, b"<ListBucketResult><IsTruncated>false</IsTruncated>")
             case "redirect":

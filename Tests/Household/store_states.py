@@ -15,7 +15,6 @@ from s3_servers import CREDENTIALS, KEY_ID, REGION, SECRET
 from story import eventually, expect
 
 FAULTY_SERVER = Path(__file__).resolve().parents[1] / "Buckets/faulty_server.py"
-PLACE = "s3://backups/nas"
 
 
 class FaultyBucket:
@@ -26,21 +25,21 @@ class FaultyBucket:
         self.server = subprocess.Popen([*self.enter, sys.executable, "-B", FAULTY_SERVER], stdin=subprocess.PIPE,
                                        stdout=subprocess.PIPE, text=True)
         self.endpoint = self.server.stdout.readline().strip()
+        self.options = f"s3://backups/nas --endpoint {self.endpoint} --region {REGION} --credentials key.txt"
         machine.write("~/key.txt", CREDENTIALS)
 
-    def inject(self, *faults):
-        body = "\n".join(faults)
+    def put(self, name, body=""):
         subprocess.run([*self.enter, "curl", "-sSf", "-X", "PUT", "--aws-sigv4", f"aws:amz:{REGION}:s3", "-u", f"{KEY_ID}:{SECRET}",
                         "-H", f"x-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}", "--data-binary", body,
-                        f"{self.endpoint}/backups/faults"], check=True)
+                        f"{self.endpoint}/backups/{name}"], check=True)
 
     @contextmanager
     def failing(self, *faults):
-        self.inject(*faults)
+        self.put("faults", "\n".join(faults))
         try:
             yield
         finally:
-            self.inject()
+            self.put("faults")
 
 
 def state(machine, name):
@@ -135,8 +134,12 @@ def story(internet):
         nas.sudo("quloud stores remove fuse")
         fuse.unplug()
 
+    def a_bucket_that_could_not_be_recovered_from_is_not_added():
+        with cloud.failing("GET prefix= 999 unlisted"):
+            nas.sudo(f"quloud stores add cloud {cloud.options}", 1).says("a recovery from it would fail")
+
     def a_busy_bucket_is_waited_for():
-        nas.sudo(f"quloud stores add cloud {PLACE} --endpoint {cloud.endpoint} --region {REGION} --credentials key.txt")
+        nas.sudo(f"quloud stores add cloud {cloud.options}")
         catches_up(nas, "cloud")
         usb.unplug()
         for work in "backup pictures", "restore latest --to /srv/while-busy":
@@ -154,17 +157,26 @@ def story(internet):
         nas.sudo(re.search(r"`(.*) FILE`", cloud_store["hint"])[1] + " key.txt")
         becomes(nas, "cloud", "ready")
 
+    def an_emptied_bucket_is_started_again():
+        cloud.put("emptied")
+        expect(stores(nas)["cloud"]["destination"]["state"] == "emptied", "the next look finds it emptied")
+        nas.sudo("quloud status", 3).says("nas no longer contains the store")
+        follow_hint(nas, "cloud")
+        restore()
+
     def an_unsorted_listing_is_enough_for_a_recovery():
         nas.stop()
         with cloud.failing("GET ? 999 unordered"):
-            nas.sudo(f"quloud recover --config /srv/new.toml --data-dir /srv/new --from {PLACE} --endpoint {cloud.endpoint} "
-                     f"--region {REGION} --credentials key.txt --words-file -", given=" ".join(words))
+            nas.sudo(f"quloud recover --config /srv/new.toml --data-dir /srv/new --from {cloud.options} --words-file -",
+                     given=" ".join(words))
 
     yield an_empty_mount_point_and_another_disk_mean_away
     yield a_read_only_disk_is_read
     yield an_emptied_disk_is_an_alarm_at_once
     yield a_hung_disk_holds_up_nothing
+    yield a_bucket_that_could_not_be_recovered_from_is_not_added
     yield a_busy_bucket_is_waited_for
     yield a_wrong_key_is_refused
+    yield an_emptied_bucket_is_started_again
     yield an_unsorted_listing_is_enough_for_a_recovery
     cloud.server.communicate()

@@ -51,6 +51,16 @@ import Testing
         }
     }
 
+    @Test func aRangeMayComeWithTheStatusOfAWholeObject() async throws {
+        try await TestServer.with("faulty") { server in
+            let client = try server.client()
+            try await client.put("a", [1, 2, 3, 4])
+            try await server.inject("GET /a 99 range-as-200")
+            let part = try await client.get("a", at: 1, count: 2)
+            #expect(part?.bytes == [2, 3] && part?.objectSize == 4)
+        }
+    }
+
     @Test func anUnorderedListingIsSorted() async throws {
         try await TestServer.with("faulty") { server in
             let store = try await server.store()

@@ -18,7 +18,9 @@ package struct S3Part: Sendable, Equatable {
             )
             return
         }
-        guard response.status == 206, let range = response.contentRange.flatMap(Self.range), range.first == offset,
+        // rclone sends a range with the status of a whole object.
+        guard [200, 206].contains(response.status), let range = response.contentRange.flatMap(Self.range),
+            range.first == offset,
             range.last == min(offset + Int64(max(count, 1)), range.size) - 1,
             response.body.count == range.last - range.first + 1
         else { return nil }
