@@ -41,6 +41,7 @@ import links
 import manual_daily
 import manual_friends
 import manual_upkeep
+import member_disk
 import mounts
 import outages
 import outsiders
@@ -72,7 +73,7 @@ from story import PATIENCE, Skipped, transcript
 STORIES = {
     "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
-    "store-states": store_states.story,
+    "store-states": store_states.story, "member-disk": member_disk.story,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,

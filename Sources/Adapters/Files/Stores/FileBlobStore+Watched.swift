@@ -25,6 +25,8 @@ extension FileBlobStore {
 
     /// Whether the volume takes a write to the store's lock file. A store that has failed may then be opened again.
     package func takesWrites(through lock: DirectoryLock) async -> Bool {
-        (try? await writing.run { () throws(BlobStoreError) in lock.rewrite() }) == true
+        (try? await writing.run { () throws(BlobStoreError) in
+            (try? self.layout.root.isWritable) == true && lock.rewrite()
+        }) == true
     }
 }

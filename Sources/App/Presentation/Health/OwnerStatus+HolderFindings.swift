@@ -61,13 +61,15 @@ extension OwnerStatus {
         }
         guard let fault = holder.store else { return nil }
         let hint = "ask its administrator to run `quloud status` there"
+        let cause = holder.destination?.cause.map { ": " + SafeText.line($0) } ?? ""
         guard fault == .unusable else {
             return Finding(
                 chunksBelowQuorum > 0 ? .attention : .note, .holderStoreFailed, of: name,
-                "the store of \(name) is read-only, so it takes no new data", hint: hint)
+                "the store of \(name) is read-only, so it takes no new data\(cause)", hint: hint)
         }
         return Finding(
-            .attention, .holderStoreFailed, of: name, "the store of \(name) is unusable, so its replicas do not count",
+            .attention, .holderStoreFailed, of: name,
+            "the store of \(name) is unusable, so its replicas do not count\(cause)",
             hint: "\(hint); if its data is gone, run `quloud friends lost \(Wording.argument(Self.title(of: holder)))`")
     }
 

@@ -42,7 +42,14 @@ extension AcceptChunks {
     }
 
     private func report(_ error: any Error, saying text: String, of batch: Batch) {
-        guard let owner = context.localOwner else { return context.note(Note(.chunksRefused, "\(text): \(error)")) }
-        owner.storeFailed(error, attempt: batch.admitted.map(\.delivery.attempt).max() ?? .max)
+        if let owner = context.localOwner {
+            return owner.storeFailed(error, attempt: batch.admitted.map(\.delivery.attempt).max() ?? .max)
+        }
+        context.note(Note(.chunksRefused, "\(text): \(error)"))
+        // Only a write shows that a disk denies writes. Its owners would otherwise keep sending chunks in vain.
+        guard let error = error as? BlobStoreError, error.kind == .failed else { return }
+        if error.cause == .refused || error.cause == .readOnly {
+            context.noting(context.watch.gaveUp(error.description))
+        }
     }
 }
