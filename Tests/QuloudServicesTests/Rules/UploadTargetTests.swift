@@ -1,6 +1,8 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudHolder
 import QuloudOwner
+import QuloudPresentation
 import QuloudTestKit
 import QuloudTestTraits
 import Testing
@@ -103,6 +105,31 @@ import Testing
             #expect(error.map(Failure.init(explaining:))?.message.contains("usb") == true)
             mend()
             await disks.close()
+        }
+    }
+
+    @Test func anErrorNamesEveryDestination() async throws {
+        try await Home.with(holders: 0) { home in
+            let disks = try await Disks(["usb", "attic"], of: home)
+            disks.places["attic"]?.setPlugged(false)
+            disks.places["usb"]?.blobs.degrade()
+            let error = await #expect(throws: Failure.self) { try await home.backUp() }
+            for part in ["no holder is online", "usb", "attic is unplugged"] {
+                #expect(error?.message.contains(part) == true, "\(error?.message ?? "")")
+            }
+            await disks.close()
+        }
+    }
+
+    @Test func resultsNameAFullHolder() async throws {
+        try await Home.with { home in
+            home.settings.quorum = 2
+            try await home.addHolder { $0.capacityBytes = 6 << 20 }
+            home.tree.write("/home/film", testBytes(9_000_000))
+            let backup = try await home.backUp().shortfall
+            #expect(backup?.message.contains("stored; friend2") == true, "\(backup?.message ?? "")")
+            let repair = try await home.perform(HealRequest()).shortfall
+            #expect(repair?.message.contains("too few replicas: friend2") == true, "\(repair?.message ?? "")")
         }
     }
 

@@ -107,7 +107,7 @@ package struct LogKeeper: Sendable {
         let run = try await PlacingRun(
             context, vault: try await context.vaults.current(KeyRing.usual),
             progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
-        let (placed, summary) = try await run.placing { [reader] in
+        let (placed, _) = try await run.placing { [reader] in
             var slots: [(SpooledBatch, ChunkSlot)] = []
             for batch in batches {
                 guard let content = try await reader.any(batch.entry) else { continue }
@@ -117,7 +117,6 @@ package struct LogKeeper: Sendable {
             for (batch, slot) in slots { placed.append(batch.placed(in: try await slot.value().ref)) }
             return placed
         }
-        guard summary.failed == 0 else { throw BackupError.unplaced(chunks: summary.failed) }
         return placed
     }
 

@@ -34,7 +34,7 @@ package struct MakeShare: Sendable {
         let vault = try await context.vaults.keys(of: epoch.id)
         let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }
         let run = try await PlacingRun(context, vault: vault, progress: progress)
-        let (start, placement) = try await run.placing {
+        let (start, _) = try await run.placing {
             let content = SharedContent(
                 context, tree: tree, coverage: plan.coverage, reseals: wish.reseals, to: run.stage)
             let manifest = try await write(snapshot, selection, plan, content, through: run.stage)
@@ -46,7 +46,6 @@ package struct MakeShare: Sendable {
             writer.put(shared)
             return try await run.stage.submit(writer.take()[...], source: [], purpose: .metadata).value().ref
         }
-        guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         let record = ShareRecord(
             epoch: epoch.id, name: wish.name, isResealed: wish.reseals, snapshot: snapshot.id, start: start,
             files: UInt64(plan.files), bytes: UInt64(clamping: plan.bytes))

@@ -31,10 +31,9 @@ package struct ListVault: Sendable {
         let (list, vault) = (try await encoded(record).bytes, try await context.vaults.keys(of: record.epoch))
         let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }
         let run = try await PlacingRun(context, vault: vault, needsLittle: true, progress: progress)
-        let (start, placement) = try await run.placing {
+        let (start, _) = try await run.placing {
             try await run.stage.submit(list[...], source: [], purpose: .metadata).value().ref
         }
-        guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         return .vaultListed(vault: record.vault, start)
     }
 

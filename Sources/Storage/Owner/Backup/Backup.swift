@@ -109,7 +109,7 @@ package struct Backup: Sendable {
         progress.update { $0.problems += survey.unreadable.count }
         for missing in survey.unreadable { observer(.note(missing.note)) }
         let run = try await PlacingRun(
-            context, vault: try await context.vaults.current(task.vault), progress: progress)
+            context, vault: try await context.vaults.current(task.vault), progress: progress, observer: observer)
         let stage = run.stage
         let manifest = ManifestWriter(stage: stage, catalog: context.catalog)
         let exceptions = TreeWalk.Exceptions(
@@ -170,8 +170,6 @@ package struct Backup: Sendable {
         _ made: Made, of task: BackupTask, _ checked: SourceCheck.Result?, _ history: HistoryGuard, _ log: ResumeLog,
         _ progress: BackupProgress, _ idleExcludes: [[UInt8]], saved: () -> Void
     ) async throws -> BackupResult {
-        for note in made.placement.notes { observer(.note(note)) }
-        guard made.placement.failed == 0 else { throw BackupError.unplaced(chunks: made.placement.failed) }
         // Whoever became a holder only now, or was not there at first.
         try await history.check()
         let written = try await HistoryWriter(context).finish(made.draft)

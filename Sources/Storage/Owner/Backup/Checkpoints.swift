@@ -93,7 +93,7 @@ actor Checkpoints {
         let known = await walk.annex
         let fresh = try await PlacingRun(
             context, vault: run.stage.vault, progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
-        let (draft, placement) = try await fresh.placing { [context] in
+        let (draft, _) = try await fresh.placing { [context] in
             let writer = ManifestWriter(stage: fresh.stage, catalog: context.catalog)
             try await writer.add(stored.items)
             var counts = stored.counts
@@ -102,7 +102,6 @@ actor Checkpoints {
             return try await self.draftSnapshot(
                 at: place, known, lacking: "all entries from here on", of: writer, through: fresh.stage)
         }
-        guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         try await history.check()
         try await HeadKeeper(context).spread(HistoryWriter(context).finish(draft).head)
     }

@@ -56,8 +56,7 @@ package struct HistoryWriter: Sendable {
                 context, vault: context.keys.own, needsLittle: true,
                 progress: ProgressMeter(BackupProgress(), time: context.time) { _ in }
             )
-            let (draft, placement) = try await run.placing { try await self.draft(change, through: run.stage) }
-            guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
+            let (draft, _) = try await run.placing { try await self.draft(change, through: run.stage) }
             if let written = try await sign(draft) { return written }
         }
     }

@@ -65,6 +65,25 @@ package struct BackupReport: Codable, Sendable, Equatable {
     package var isOnlyInStores: Bool?
     /// Why the peers got nothing, or only a part, while own stores went on.
     package var peerProblem: String?
+    /// The holders that had no space for some of it; nil if there were none.
+    package var fullHolders: FullHoldersReport?
+}
+
+/// Holders that were left out of an upload for lack of space.
+package struct FullHoldersReport: Codable, Sendable, Equatable {
+    /// Names each, with the limit that it has reached.
+    package var problem: String
+    package var hint: String
+
+    package init(problem: String, hint: String) { (self.problem, self.hint) = (problem, hint) }
+}
+
+extension OwnerService {
+    func report(_ full: DestinationsFull) -> FullHoldersReport {
+        let failure = explain(full)
+        let problem = String(failure.message.trimmingPrefix("cannot store the data: "))
+        return FullHoldersReport(problem: problem, hint: failure.hint ?? "")
+    }
 }
 
 extension BackupReport {

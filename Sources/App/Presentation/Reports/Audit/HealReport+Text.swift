@@ -71,14 +71,22 @@ extension HealReport {
         }
         if stillBelow > 0 {
             let chunks = HumanText.count(stillBelow, "chunk still has", "chunks still have")
-            messages.append("\(chunks) too few replicas: no other holder could store more")
+            let cause = HumanText.tooFewHolders(
+                offline: offlineHolders ?? [], unusable: unusableHolders, full: fullHolders)
+            messages.append("\(chunks) too few replicas: \(cause)")
         }
         return Failure(
-            .partly, messages,
+            .partly, messages + (stores?.shortfall?.messages ?? []),
             hint: isLoss
                 ? "bring all holders online and try again; if you still have the files, run `quloud backup` to store "
                     + "them again, which also repairs their snapshots; if they are gone for good, run "
                     + "`quloud repair --accept-losses`"
-                : "add a holder with free space, or bring one back online, and the running node will upload the rest")
+                : replicaHint)
+    }
+
+    private var replicaHint: String {
+        if let first = unusableHolders?.first { return offlineHint(first, of: 1, unusable: unusableHolders) }
+        return fullHolders?.hint
+            ?? "add a holder with free space, or bring one back online, and the running node will upload the rest"
     }
 }

@@ -112,9 +112,13 @@ extension BackupReport {
             return ("no store has all of the snapshot", "run `quloud stores` to see what to do")
         }
         if let peerProblem {
+            let start = "the snapshot is only in own stores"
+            if let fullHolders { return ("\(start): \(SafeText.line(fullHolders.problem))", fullHolders.hint) }
+            let upload = "the running node uploads it once holders are back"
+            guard let first = offline.first else { return ("\(start): \(peerProblem)", upload) }
             return (
-                "the snapshot is only in own stores: \(peerProblem)",
-                "the running node uploads it once holders are back"
+                "\(start): \(peerProblem) (\(HumanText.offline(offline, unusable: unusableHolders)))",
+                "\(offlineHint(first, of: offline.count, unusable: unusableHolders)); \(upload)"
             )
         }
         if let broken = unusableHolders?.first {
@@ -161,20 +165,29 @@ extension BackupReport {
     private var tooFewPeers: (message: String, hint: String) {
         let offline = offlineHolders ?? []
         let stored = isInPieces ? "not all pieces stored" : "\(copiesOfQuorum) stored"
-        let cause =
-            offline.isEmpty ? "no other holder could store more" : HumanText.offline(offline)
+        let cause = HumanText.tooFewHolders(offline: offline, unusable: unusableHolders, full: fullHolders)
         let message = "\(stored); \(cause) (\(HumanText.count(chunksBelowQuorum, "chunk")) affected)"
         let state = (spareHolders ?? -1) >= 0 ? "the snapshot can be restored; " : ""
         let upload = "and the running node will upload the rest"
         guard offline.isEmpty else {
             return (message, "\(state)bring \(offline.count == 1 ? "that holder" : "them") back online, \(upload)")
         }
+        if let fullHolders { return (message, state + fullHolders.hint) }
         let enough = HumanText.count(fewestReplicas, "replica is", "replicas are")
         let alternative =
             isInPieces
             ? "or run `quloud plan` to find a `pieces` setting that fits your holders"
             : "or, if \(enough) enough, run `quloud config set replicas \(fewestReplicas)`"
         return (message, "\(state)add a holder with free space, \(upload); \(alternative)")
+    }
+}
+
+extension HumanText {
+    /// Why chunks got fewer replicas than they should have.
+    static func tooFewHolders(offline names: [String], unusable: [String]?, full: FullHoldersReport?) -> String {
+        let causes = [names.isEmpty ? nil : offline(names, unusable: unusable), full.map { SafeText.line($0.problem) }]
+        let known = causes.compactMap(\.self)
+        return known.isEmpty ? "no other holder could store more" : known.joined(separator: "; ")
     }
 }
 

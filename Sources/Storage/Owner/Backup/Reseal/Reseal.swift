@@ -82,7 +82,7 @@ package struct Reseal: Sendable {
         let run = try await PlacingRun(context, vault: vault, progress: progress)
         let mover = ChunkMover(context, tree: tree, from: earlier, stage: run.stage)
         let writer = HistoryWriter(context)
-        let ((moved, draft), placement) = try await run.placing {
+        let ((moved, draft), _) = try await run.placing {
             let manifest = ManifestWriter(stage: run.stage, catalog: context.catalog)
             try await ManifestReader(context).records(of: snapshot) { records in
                 var items: [ManifestWriter.Item] = []
@@ -94,7 +94,6 @@ package struct Reseal: Sendable {
             let moved = snapshot.led(by: try await manifest.finish(naming: root.databases, annex: root.annex))
             return (moved, try await writer.draft(.reseal(moved.id, manifest: moved.manifest), through: run.stage))
         }
-        guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         try await mover.noteSuccessors()
         if try await !staysAsSafe(snapshot, as: moved, leaving: earlier) {
             // A move that was interrupted left chunks on fewer nodes than wanted.

@@ -60,12 +60,11 @@ package actor Rewrite {
             context, vault: try await context.vaults.current(name ?? KeyRing.usual),
             progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
         let writer = HistoryWriter(context)
-        let (draft, placement) = try await run.placing {
+        let (draft, _) = try await run.placing {
             let (manifest, removed) = try await self.write(finding, through: run.stage)
             return try await writer.draft(
                 .rewrite(snapshot.id, manifest: manifest, roots: roots, removed), through: run.stage)
         }
-        guard placement.failed == 0 else { throw BackupError.unplaced(chunks: placement.failed) }
         try await HeadKeeper(context).spread(writer.finish(draft).head)
     }
 

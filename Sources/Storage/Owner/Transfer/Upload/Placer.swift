@@ -88,6 +88,8 @@ actor Placer {
     var incomplete: [ChunkID: Incomplete] = [:]
     var surplus: [NodeID: [ChunkID]] = [:]
     var summary = PlacementSummary()
+    /// Holders that were asked for a chunk that none of them took.
+    var silent: Set<NodeID> = []
     /// The uptime at which the run began.
     private let start: Duration
     /// Holders that have had no space for a chunk since then.
@@ -213,6 +215,9 @@ actor Placer {
         }
         await dropSurplus()
         await session.close()
+        if summary.partial + summary.failed > 0, target.isPeers, !refusing.isEmpty {
+            summary.fullPeers = try await DestinationsFull(refusing, in: context)
+        }
         return summary
     }
 

@@ -4,14 +4,17 @@ import QuloudCore
 package struct PlacingRun: Sendable {
     package let stage: SealingStage
     private let upload: UploadRun
+    private let observer: Observer
     private static let sealers = 2
 
     /// - Parameters:
     ///   - vault: what is placed is sealed for it.
     ///   - needsLittle: only small chunks come, for which there is always some space.
     package init(
-        _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, progress: ProgressMeter<BackupProgress>
+        _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, progress: ProgressMeter<BackupProgress>,
+        observer: @escaping Observer = { _ in }
     ) async throws {
+        self.observer = observer
         let memoryLeft = context.settings.memoryMax - 2 * SealingStage.share(of: context.settings.memoryMax)
         upload = try await UploadRun(
             context, to: UploadTarget.all(of: context), for: needsLittle ? .history : .content, memoryMax: memoryLeft
@@ -27,33 +30,44 @@ package struct PlacingRun: Sendable {
     /// - Throws: `BackupError.unplaced`.
     func flush() async throws {
         try await stage.flush()
-        let failed = try await upload.flush()
-        guard failed == 0 else { throw BackupError.unplaced(chunks: failed) }
+        try await upload.flush()
+        try await upload.requireAll()
     }
 
     func resume() async { await upload.resume() }
 
-    /// Ends when all that `produce` submits is placed, or given up. The first part to fail stops the others.
+    /// Returns when all that `produce` submits is stored somewhere. The first part to fail stops the others.
+    /// - Throws: `BackupError.unplaced`, or why no destination could go on.
     package func placing<Value: Sendable>(
         _ produce: @escaping @Sendable () async throws -> Value
-    ) async throws -> (Value, PlacementSummary) {
-        try await upload.run { [stage] in
-            // The sealers outlast `produce`, which does not wait for the chunks of a file that it gave up.
-            try await withThrowingTaskGroup(of: Value?.self) { group in
-                for _ in 0..<Self.sealers {
-                    group.addTask {
-                        try await stage.work()
-                        return nil
-                    }
-                }
+    ) async throws -> (value: Value, summary: PlacementSummary) {
+        do {
+            let result = try await upload.run { try await sealing(produce) }
+            for note in result.summary.notes { observer(.note(note)) }
+            try await upload.requireAll()
+            return result
+        } catch {
+            throw upload.explaining(error)
+        }
+    }
+
+    /// The sealers outlast `produce`, which does not wait for the chunks of a file that it gave up.
+    private func sealing<Value: Sendable>(_ produce: @escaping @Sendable () async throws -> Value) async throws -> Value
+    {
+        try await withThrowingTaskGroup(of: Value?.self) { [stage] group in
+            for _ in 0..<Self.sealers {
                 group.addTask {
-                    let value = try await produce()
-                    stage.close()
-                    return value
+                    try await stage.work()
+                    return nil
                 }
-                guard let value = try await group.reduce(nil, { $0 ?? $1 }) else { throw CancellationError() }
+            }
+            group.addTask {
+                let value = try await produce()
+                stage.close()
                 return value
             }
+            guard let value = try await group.reduce(nil, { $0 ?? $1 }) else { throw CancellationError() }
+            return value
         }
     }
 }

@@ -26,8 +26,20 @@ enum StallRule {
 }
 
 /// A target has confirmed nothing for too long.
-struct UploadStalled: Error, Sendable {
+struct UploadStalled: ExplainedError, Sendable {
     let length: String
+    /// What the table knows of an own store.
+    let cause: Failure?
 
-    init(after idle: Duration) { length = Wording.count(idle.components.seconds, "second") }
+    init(after idle: Duration, cause: Failure?) {
+        length = Wording.count(idle.components.seconds, "second")
+        self.cause = cause
+    }
+
+    /// For the peers. An own store's is a `StoreWriteFailure`.
+    var failure: Failure {
+        Failure(
+            .partly, "no holder has confirmed any data for \(length)",
+            hint: "run `quloud status` to see which are online")
+    }
 }

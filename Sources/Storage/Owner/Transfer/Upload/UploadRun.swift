@@ -13,7 +13,10 @@ final class UploadRun: Sendable {
     private let placers: [Placer]
     private let ledger: UploadLedger
     private let delaysOthers: Bool
-    private let peerFailure = Latest<(any Error)?>(nil)
+    /// Of the stores that took no data when the run began.
+    private let absentStores: [Failure]
+    /// Why targets were left out, in that order.
+    private let failures = Latest<[(isOfPeers: Bool, error: any Error)]>([])
     /// How many replicas of the replication factor own stores take.
     let replicasInStores: Int
 
@@ -44,6 +47,7 @@ final class UploadRun: Sendable {
         self.placers = placers
         self.ledger = ledger
         self.delaysOthers = delaysOthers
+        absentStores = context.stores.obstacles
         replicasInStores = targets.count { !$0.isPeers && $0.countsTowardsQuorum }
     }
 
@@ -81,17 +85,14 @@ final class UploadRun: Sendable {
     /// The bytes that the slowest working target may have under way.
     var window: Int { placers.reduce(.max) { min($0, $1.window.value) } }
 
-    /// Returns once every chunk so far is settled, with the number of those that no target took. Nothing may be
-    /// uploaded until `resume`.
-    @discardableResult
-    func flush() async throws -> Int {
+    /// Returns once every chunk so far is settled. Nothing may be uploaded until `resume`.
+    func flush() async throws {
         _ = try await placers.concurrently { [placers] placer in
             // A placer that fails here fails in `drive` too, which decides whether the run goes on.
             do { try await placer.flush() } catch  where placers.count > 1 && Self.problem(error) != nil {}
         }
         // What a failed placer had is concluded a moment later.
         while !ledger.isEmpty { try await context.time.sleep(for: .milliseconds(20)) }
-        return ledger.failed
     }
 
     func resume() async {
@@ -131,7 +132,8 @@ final class UploadRun: Sendable {
         var summary = ofPeers ?? PlacementSummary()
         summary.partial += max(0, summary.failed - ledger.failed)
         summary.failed = ledger.failed
-        if let error = peerFailure.value {
+        if let error = failures.value.first(where: \.isOfPeers)?.error {
+            summary.fullPeers = error as? DestinationsFull
             summary.peerProblem = Self.problem(error)
             summary.fewest = replicasInStores
         }
@@ -151,6 +153,7 @@ final class UploadRun: Sendable {
         } catch {
             try Task.checkCancellation()
             let failure = try note(error, at: placer.target)
+            failures.update { $0.append((placer.target.isPeers, failure)) }
             guard ledger.end(number) < placers.count else { throw failure }
             await placer.drop()
         }
@@ -161,7 +164,6 @@ final class UploadRun: Sendable {
     private func note(_ error: any Error, at target: UploadTarget) throws -> any Error {
         guard let store = target.store else {
             guard Self.problem(error) != nil else { throw error }
-            peerFailure.set(error)
             return error
         }
         guard let failure = context.noteFailedWrite(error, at: store.store) else { throw error }
@@ -174,10 +176,37 @@ final class UploadRun: Sendable {
         case is NoHolders: "no holder is online to accept data"
         case is TooFewHolders: "too few holders are online for erasure coding"
         case is DestinationsFull: "the holders are full"
-        case let stall as UploadStalled: "no holder has confirmed any data for \(stall.length)"
+        case let stall as UploadStalled: stall.failure.message
         case let error as FabricError: error.kind == .unreachable ? "the broker is unreachable" : error.description
         default: nil
         }
+    }
+
+    // MARK: Explaining
+
+    /// Throws `BackupError.unplaced` if no target took some chunk.
+    func requireAll() async throws {
+        guard ledger.failed > 0 else { return }
+        var silent: [NodeID: String] = [:]
+        for placer in placers where placer.target.isPeers {
+            for node in await placer.silent { silent[node] = context.destinations[node].label }
+        }
+        throw BackupError.unplaced(chunks: ledger.failed, silent: silent)
+    }
+
+    /// Adds to the error that ended a run why the other destinations could not keep it going.
+    func explaining(_ error: any Error) -> any Error {
+        var causes = failures.value.map(\.error)
+        if case BackupError.unplaced = error {
+            causes.insert(error, at: 0)
+        } else if failures.value.count < placers.count {
+            // No destination is to blame.
+            return error
+        }
+        // `forget` catches it, and frees space in another way.
+        if purpose == .history, error is DestinationsFull { return error }
+        causes += absentStores
+        return causes.count > 1 ? UploadFailed(causes: causes) : error
     }
 
     // MARK: Watching
@@ -209,7 +238,7 @@ final class UploadRun: Sendable {
             if placer.target.isPeers, context.broker.isAway {
                 throw FabricError(.unreachable, "the broker is unreachable")
             }
-            throw UploadStalled(after: wait.idle)
+            throw UploadStalled(after: wait.idle, cause: placer.target.store?.status.reachability.cause)
         }
     }
 

@@ -26,6 +26,7 @@ package struct HealRequest: Operation {
         report.offlineHolders = try await node.names(of: result.offlineHolders.sorted())
         report.unusableHolders = try await node.unusableHolders()
         report.stores = try await owner.storeStatuses()
+        report.fullHolders = result.fullPeers.map(owner.report)
         if report.stores != nil { report.storeCopies = result.storeCopies }
         report.unrestorable = try await owner.recoverability().backups.filter {
             !$0.survivesMachineLoss && $0.storedSpareHolders >= 0 && ($0.stores == nil || $0.spareHolders < 0)
@@ -61,4 +62,6 @@ package struct HealReport: Codable, Sendable, Equatable {
     package var stores: [StoreStatus]?
     /// Copies that were written to them.
     package var storeCopies: Int?
+    /// The holders that had no space for some of the chunks; nil if there were none.
+    package var fullHolders: FullHoldersReport?
 }

@@ -178,6 +178,7 @@ extension OwnerService {
             result.held.isEmpty ? [] : try await context.catalog.snapshots().filter { result.held.contains($0.id) }
         report.held = held.isEmpty ? nil : held.map(SnapshotReport.init)
         report.stores = try await storeStatuses()
+        report.fullHolders = result.placement.fullPeers.map(self.report)
         return report
     }
 

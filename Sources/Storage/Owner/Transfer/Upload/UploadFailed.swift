@@ -1,0 +1,24 @@
+import QuloudCore
+
+/// No destination could take the data, each for a reason of its own.
+struct UploadFailed: PeerError {
+    /// The first decides the exit status.
+    let causes: [any Error]
+
+    func explain(naming name: (NodeID) -> String?) -> Failure {
+        let failures = causes.map { ($0 as? any PeerError)?.explain(naming: name) ?? Failure(explaining: $0) }
+        var seen: Set<String> = []
+        let hints = failures.compactMap(\.hint).filter { seen.insert($0).inserted }
+        return Failure(
+            failures.first?.kind ?? .partly, failures.flatMap(\.messages), hint: hints.joined(separator: "; or "))
+    }
+}
+
+extension OwnStores {
+    /// Why each store that should get replicas takes none now.
+    var obstacles: [Failure] {
+        all.filter { $0.store.role != nil && $0.writable == nil }.map {
+            Failure(.partly, $0.absence, hint: $0.status.cause?.hint)
+        }
+    }
+}
