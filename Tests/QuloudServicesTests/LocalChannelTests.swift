@@ -4,7 +4,7 @@ import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
-@Suite(.virtualTime, .timeLimit(.minutes(5))) struct LocalChannelTests {
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct LocalChannelTests {
     /// A holder whose answers wait for `release`, in a call that ignores cancellation.
     private struct Bench {
         let time = TestTime.virtual

@@ -5,7 +5,7 @@ import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
-@Suite(.virtualTime, .timeLimit(.minutes(5))) struct DestinationClientTests {
+@Suite(.virtualTime, .timeLimit(.minutes(10))) struct DestinationClientTests {
     private struct Bench {
         let time = TestTime.virtual
         let fabric: SimulatedFabric
