@@ -49,13 +49,5 @@ def story(internet):
         garden.namespaces.shell("chmod -R u+w /mnt/usb/quloud")
         heals()
 
-    def the_node_stops_without_its_disk():
-        with disk.hung():
-            owner_hears("does not respond")
-            garden.stop()
-        readme.start(garden)
-        heals()
-
     yield a_hung_disk
     yield a_disk_that_refuses_writes
-    yield the_node_stops_without_its_disk

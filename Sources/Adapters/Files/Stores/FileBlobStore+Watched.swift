@@ -23,6 +23,11 @@ extension FileBlobStore {
         }.get()
     }
 
+    /// Keeps the store in `directory` to this process. The lock is a file there, so this may miss the deadline too.
+    package func lock(_ directory: SystemPath) async throws -> DirectoryLock {
+        try await writing.run { () throws(BlobStoreError) in Result { try DirectoryLock(directory) } }.get()
+    }
+
     /// Whether the volume takes a write to the store's lock file. A store that has failed may then be opened again.
     package func takesWrites(through lock: DirectoryLock) async -> Bool {
         (try? await writing.run { () throws(BlobStoreError) in

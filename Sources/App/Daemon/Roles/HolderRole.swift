@@ -60,7 +60,7 @@ struct HolderRole: Sendable {
         let move = BlobMove(opening.directory)
         try await move.complete(at: place)
         let blobs = try await StoreOpening(directory: opening.directory, blobs: place).open(for: index, isWatched: true)
-        let lock = try DirectoryLock(Array(place.utf8))
+        let lock = try await blobs.lock(Array(place.utf8))
         try await move.conclude(at: place) { opening.log(Note(.stateDamaged, $0)) }
         let heads = SavedHeads(index, in: opening.directory.heads)
         for path in await heads.damagedFiles() {
