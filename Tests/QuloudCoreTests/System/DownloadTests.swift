@@ -86,6 +86,22 @@ extension SystemTests {
             }
         }
 
+        @Test func aStoreThatIsBeingOpenedAgainIsWaitedFor() async throws {
+            try await World.with(holders: 1) { world, holders in
+                let owner = try world.owner { $0.quorum = 1 }
+                let snapshot = try await owner.backUpFilms()
+                HolderAsStore(holders[0], named: "usb", at: "/mnt/usb", of: owner)
+                holders[0].freeze()
+                owner.context.stores.change(holders[0].id) { $0.attached = nil }
+                owner.context.destinations.apply(.opening, to: holders[0].id)
+                async let restored = owner.restore(snapshot)
+                try await world.time.sleep(for: .seconds(20))
+                holders[0].cheat.withLock { $0 = nil }
+                HolderAsStore(holders[0], named: "usb", at: "/mnt/usb", of: owner)
+                #expect(try await restored == owner.original)
+            }
+        }
+
         @Test func theErrorNamesAStoreWithItsCauseAndHint() async throws {
             try await World.with(holders: 1) { world, holders in
                 let owner = try world.owner { $0.quorum = 1 }

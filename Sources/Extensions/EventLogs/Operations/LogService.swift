@@ -24,7 +24,7 @@ package struct LogService: Sendable {
     /// - Parameter name: nil for all logs.
     func learntSpool(for name: LogName?) async throws -> any LogSpool {
         let spool = try requiredLogs().spool
-        try await LogKeeper(context.forNewWork(), spool, LogRules()).learn()
+        try await LogKeeper(context, spool, LogRules()).learn()
         if let name, try await spool.log(name)?.learnt ?? 0 > 0 { return spool }
         guard try await context.catalog.custody().missing.isEmpty else { throw CustodyError.unlearnt }
         return spool
@@ -36,7 +36,7 @@ package struct LogService: Sendable {
     package func page(of name: LogName, after number: UInt64, limit: Int) async throws -> LogReader.Page? {
         let spool = try await learntSpool(for: name)
         guard try await spool.log(name) != nil else { return nil }
-        return try await LogReader(context.forNewWork(), spool).page(LogQuery(name), after: number, limit: limit)
+        return try await LogReader(context, spool).page(LogQuery(name), after: number, limit: limit)
     }
 
     /// Returns once a recovery would find every event that these logs have now.
@@ -94,7 +94,7 @@ package struct LogService: Sendable {
     /// Lets go of batches that were closed before that moment, at holders, too.
     func trim(_ name: LogName, before moment: Timestamp, observer: @escaping Observer) async throws {
         let logs = try requiredLogs()
-        let keeper = LogKeeper(context.forNewWork(), logs.spool, logs.rules)
+        let keeper = LogKeeper(context, logs.spool, logs.rules)
         try await owner.changingHistory(observer) { try await keeper.trim(name, before: moment) }
     }
 }

@@ -39,7 +39,8 @@ struct UnlistedCopies {
         let known = try await context.catalog.replicas(of: chunks.map(\.id))
         let locator = Locator(context)
         let found = try await locator.find(
-            chunks.map(\.handle), answers: context.attendance.answering, within: locator.patience(for: chunks.count))
+            chunks.map(\.handle), answers: context.destinations.table.expectedAnswers,
+            within: locator.patience(for: chunks.count))
         let news = found.receipts.values.joined().filter { signed in
             let receipt = signed.receipt
             return (!receipt.isOfTrash || lost.contains(receipt.chunk)) && receipt.agreementKey.isUsable

@@ -116,7 +116,7 @@ extension ChunkDownload {
         let start = context.time.uptime
         while true {
             let now = context.time.uptime
-            let opening = context.stores.all.filter { $0.status.state == .busy && !known.contains($0.id) }.map(\.id)
+            let opening = closed.filter { destinations[$0].state == .busy || context.stores[$0]?.attached != nil }
             let pauses = busy.union(opening).sorted().compactMap { node -> (node: NodeID, pause: Duration)? in
                 let record = destinations[node]
                 guard record.mayRead, now - start < record.kind.busyDeadline else { return nil }

@@ -24,6 +24,8 @@ struct ChunkDownload<Value: Sendable> {
     private(set) var refusing: Set<NodeID> = []
     /// Those of them that could not read it just now.
     private(set) var busy: Set<NodeID> = []
+    /// Own stores that were not open when their turn came.
+    private(set) var closed: Set<NodeID> = []
     private var metDamage = false
     private var faults: [RetrievalFault] = []
     /// A holder without a link could not be asked, because the broker is away.
@@ -65,6 +67,7 @@ struct ChunkDownload<Value: Sendable> {
     /// Asks the peers that the catalog names, and the own stores that were not asked yet.
     mutating func askKnown() async throws -> Value? {
         known = bestFirst(try await loadReplicas())
+        closed.formUnion(context.stores.ids.subtracting(known))
         for node in known where failures[node] == nil {
             if let value = try await askUnlessSilent(node) { return value }
         }
@@ -109,6 +112,7 @@ struct ChunkDownload<Value: Sendable> {
         guard networkError == nil || !isPeer(node) else { return nil }
         let start = context.time.uptime
         let wasBusy = busy.remove(node) != nil
+        closed.remove(node)
         do {
             let value = try await retrieve(from: node, within: timeout)
             destinations.apply(.delivered, to: node)
@@ -123,6 +127,8 @@ struct ChunkDownload<Value: Sendable> {
                 } else {
                     networkError = error
                 }
+            } else if (error as? FabricError)?.kind == .nobody, !isPeer(node) {
+                closed.insert(node)
             } else if (error as? FabricError)?.isSilence == true {
                 destinations.apply(.download(.timedOut(after: context.time.uptime - start)), to: node)
             } else {
@@ -182,9 +188,9 @@ struct ChunkDownload<Value: Sendable> {
     /// - Parameter pieces: why the chunk could not be put together.
     func failure(besides pieces: ChunkUnavailable? = nil) -> any Error {
         if let networkError { return networkError }
-        let closed = context.stores.all.filter { $0.attached == nil }
+        let absent = context.stores.all.filter { $0.attached == nil }
         let silent = known.filter { failures[$0] == nil && mayHaveIt($0) }
-        let nodes = Set(failures.keys).union(silent).subtracting(closed.map(\.id)).sorted()
+        let nodes = Set(failures.keys).union(silent).subtracting(absent.map(\.id)).sorted()
         let attempts = nodes.map { node in
             let (record, failure) = (destinations[node], failures[node] ?? "does not respond")
             guard let store = context.stores[node]?.store else {
@@ -194,12 +200,12 @@ struct ChunkDownload<Value: Sendable> {
             // A store that is at fault says why; its holder only says that it cannot read.
             return "\(store.name): \((record.answersPromptly ? nil : record.cause?.message) ?? failure)"
         }
-        let hints = (nodes + closed.map(\.id)).map { destinations[$0] }.filter { !$0.answersPromptly }.compactMap(
+        let hints = (nodes + absent.map(\.id)).map { destinations[$0] }.filter { !$0.answersPromptly }.compactMap(
             \.cause?.hint)
         var seen: Set<String> = []
         return ChunkUnavailable(
             chunk: chunk.id,
-            attempts: ((pieces?.attempts ?? []) + attempts + closed.map(\.absence)).filter { seen.insert($0).inserted },
+            attempts: ((pieces?.attempts ?? []) + attempts + absent.map(\.absence)).filter { seen.insert($0).inserted },
             metDamage: metDamage || pieces?.metDamage == true, hint: hints.first)
     }
 
