@@ -8,7 +8,7 @@ import Testing
     @Test func anUploadEndsWithItsRun() async {
         let offers = ChunkOffers()
         let place = ChunkOffers.Place(mailbox: MailboxID(Bytes32()), chunk: ChunkID(Bytes32()))
-        offers.add([1], at: place)
+        offers.add(Offer.Chunk(place.chunk, sealed: [1]), at: place, isLost: false)
         #expect(await offers.whileOffered(place) {})
         let isSent = await offers.whileOffered(place) {
             offers.close(place.mailbox)

@@ -51,7 +51,7 @@ import Testing
 
     init() {
         let addressees = Set(holders)
-        offers.add([1, 2, 3], at: place)
+        offers.add(Offer.Chunk(place.chunk, sealed: [1, 2, 3]), at: place, isLost: false)
         offers.change(place) { $0.addressees = addressees }
     }
 
