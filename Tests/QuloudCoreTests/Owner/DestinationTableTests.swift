@@ -190,6 +190,12 @@ struct DestinationTableTests {
         #expect(!Subject(kind, role: nil).record.mayWrite)
     }
 
+    @Test func aRemovedMemberMayBecomeAnOwnStore() {
+        var subject = Subject(.member, in: .refused)
+        subject.apply(.configured(.bucket, role: .extra), .attached, .configured(.bucket, role: .counted))
+        #expect(subject.record.mayWrite && subject.record.counts() == Self.all)
+    }
+
     // MARK: Do its replicas count?
 
     @Test(arguments: DestinationKind.allCases, DestinationState.allCases)

@@ -26,7 +26,10 @@ extension DestinationRecord {
             freeBytes = freeBytes.map { _ in 0 }
         case .writeFailed(let cause): writability.set(.failing, because: cause, at: time)
         case .readOnly(let cause): writability.set(.readOnly, because: cause, at: time)
-        case .configured(let kind, let role): (self.kind, self.role) = (kind, role)
+        case .configured(let kind, let role):
+            // The node of a bucket may have become an own store, and nothing that was true of the peer applies to that.
+            if kind != self.kind { self = DestinationRecord() }
+            (self.kind, self.role) = (kind, role)
         case .opening:
             // A store that keeps failing stays so in status while it is tried again.
             if state == .away || mayRead && busySpell == nil { reachability.set(.opening, at: time) }

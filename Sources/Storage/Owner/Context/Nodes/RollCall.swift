@@ -79,7 +79,8 @@ package struct RollCall: Sendable {
         roll.clocksOff = context.clock.off.filter { holding.contains($0.key) }
         let released = Set(try await context.catalog.pendingReleases().keys)
         roll.leaving = found.notices.filter { holding.contains($0.key) || released.contains($0.key) }
-        let sightings = found.map { $0.known(at: context.time.now) }
+        let now = context.time.now
+        let sightings = found.map { $0.known(at: now) }
         destinations.update { $0.note(sightings: sightings) }
         let isNews = Self.areNews(sightings, to: try await context.catalog.nodes())
         let isSaved = isNews || !isRoutine || !context.isQuietTime || !holding.isSubset(of: roll.present)
