@@ -59,7 +59,7 @@ struct LeavingCopies: Sendable {
         for copy in copies {
             let others = replicas[copy.chunk, default: []].filter {
                 $0.state.counts && $0.node != copy.node && !going.contains($0.node)
-                    && context.stores.countsTowardsQuorum($0.node)
+                    && context.destinations[$0.node].replicasCount(for: .repair)
             }
             let proved = others.filter {
                 $0.state == .valid && !silent.contains($0.node) && now.since($0.provenAt) < Self.proofAge

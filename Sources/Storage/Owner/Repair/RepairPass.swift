@@ -112,7 +112,7 @@ struct RepairPass: Sendable {
     /// Nil if nothing is missing.
     private func lack(of chunk: CatalogChunk, _ replicas: [Replica], among holders: Set<NodeID>) async throws -> Lack? {
         let missing = try await MissingPieces(chunk, in: context.catalog, besides: leaving)
-        let known = missing?.replicas ?? replicas.filter { context.stores.countsTowardsQuorum($0.node) }
+        let known = missing?.replicas ?? replicas.filter { context.destinations[$0.node].replicasCount(for: .repair) }
         let here = known.count { $0.state.counts && !leaving.contains($0.node) }
         var wanted = missing?.numbers.count ?? chunk.quorum - here
         guard wanted > 0 else { return nil }

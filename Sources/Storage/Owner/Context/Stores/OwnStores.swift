@@ -103,8 +103,6 @@ package final class OwnStores: Sendable {
 
     package func isPeer(_ node: NodeID) -> Bool { self[node] == nil }
 
-    func countsTowardsQuorum(_ node: NodeID) -> Bool { destinations[node].role == .counted }
-
     package func change(_ node: NodeID, _ edit: (inout KnownStore) -> Void) {
         known.update { all in
             if let index = all.firstIndex(where: { $0.id == node }) { edit(&all[index]) }
