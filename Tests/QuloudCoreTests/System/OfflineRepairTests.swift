@@ -23,6 +23,7 @@ extension SystemTests {
                 try #require(result.unrecoverable.count > 150)
                 #expect(world.time.uptime - start < .milliseconds(400 * result.unrecoverable.count))
                 #expect(!owner.notes.value.contains { $0.text.contains("no replica is left") })
+                #expect(owner.notes.value.count { $0.event == .chunkUnhealed } == result.unrecoverable.count)
                 let restored = try await owner.restore(snapshot, select: ["home/kept"])
                 #expect(restored["home/kept"]?.content == testBytes(20_000, seed: 2))
             }

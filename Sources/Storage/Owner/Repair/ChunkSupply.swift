@@ -11,6 +11,7 @@ actor ChunkSupply {
     private let observer: Observer
     /// A search for a chunk has failed.
     private var hasMissed = false
+    private var reported: Set<ChunkID> = []
     private var page: [CatalogChunk] = []
     /// Of `page`; nil until it is needed.
     private var absent: Set<ChunkID>?
@@ -44,7 +45,7 @@ actor ChunkSupply {
         let remade = try await resealer.remade(chunk)
         if case .same(let sealed) = remade { return sealed }
         if let fetched = try await download(chunk) { return fetched }
-        if chunk.storeCopies == 0 { observer(.note(Self.loss(of: chunk, remade))) }
+        if chunk.storeCopies == 0, reported.insert(chunk.id).inserted { observer(.note(Self.loss(of: chunk, remade))) }
         return nil
     }
 

@@ -38,11 +38,13 @@ package struct Heal: Sendable {
     private let slices: Slices
     private let observer: Observer
     private let history: HistoryGuard
+    private let supply: ChunkSupply
 
     package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
         slices = Slices(context, turn: turn)
         self.context = context
         history = HistoryGuard(context)
+        supply = ChunkSupply(context, tree: tree, observer: observer)
         self.tree = tree
         self.turn = turn
         self.observer = observer
@@ -163,7 +165,7 @@ package struct Heal: Sendable {
 
     private func pass(_ need: RepairPass.Need, besides leaving: Set<NodeID>) async throws -> HealResult {
         try await RepairPass(
-            context: context, tree: tree, slices: slices, observer: observer, history: history, need: need,
+            context: context, slices: slices, observer: observer, history: history, supply: supply, need: need,
             leaving: leaving
         ).run()
     }

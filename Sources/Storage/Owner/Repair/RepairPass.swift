@@ -29,11 +29,11 @@ struct RepairPass: Sendable {
     private static let pageSize = 64
 
     let context: OwnerContext
-    let tree: any SourceTree
     let slices: Slices
     let observer: Observer
-    /// Shared by the passes of a repair, so that a silent holder is waited for only once.
+    /// The passes of a repair share these two, so that they do not each wait for a silent holder.
     let history: HistoryGuard
+    let supply: ChunkSupply
     let need: Need
     /// Nodes whose copies are to have a place elsewhere.
     let leaving: Set<NodeID>
@@ -65,7 +65,7 @@ struct RepairPass: Sendable {
     private func feed(
         _ upload: UploadRun, for holders: Set<NodeID>, _ progress: ProgressMeter<HealProgress>
     ) async throws -> HealResult {
-        let supply = ChunkSupply(context, tree: tree, observer: observer)
+        let fetchedBefore = await supply.fetchedBytes
         var unlisted = UnlistedCopies(context, supply.resealer)
         var result = HealResult()
         var position: ChunkID?
@@ -96,7 +96,7 @@ struct RepairPass: Sendable {
                 if try await upload.yields(by: slices) { break }
             }
         }
-        result.fetchedBytes = await supply.fetchedBytes
+        result.fetchedBytes = await supply.fetchedBytes - fetchedBefore
         return result
     }
 
