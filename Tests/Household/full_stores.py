@@ -8,7 +8,7 @@ import readme
 from disks import Disk
 from machine import Machine
 from own_buckets import Cloud
-from own_stores import catches_up, findings, new_machine
+from own_stores import catches_up, findings, new_machine, recover
 from s3_servers import BUCKET, Garage
 from story import eventually, expect
 
@@ -26,9 +26,10 @@ def back_up(machine, folder, size):
     return machine.json(f"quloud backup {folder}")[-1]["snapshot"]
 
 
-def expect_restores(machine, snapshot, file):
+def expect_restores(machine, snapshot, file, original=None):
     machine.sudo(f"quloud restore {snapshot} --to /srv/restored --overwrite")
-    expect(machine.path(f"/srv/restored{file}").read_bytes() == machine.path(file).read_bytes(), f"{file} comes back")
+    content = (original or machine).path(file).read_bytes()
+    expect(machine.path(f"/srv/restored{file}").read_bytes() == content, f"{file} comes back")
 
 
 def fill(disk, leaving=0):
@@ -63,10 +64,10 @@ def story(internet):
 
     def a_film_that_does_not_fit_blocks_no_later_backup():
         write(nas, "/srv/media/film", 45 * MB)
-        failed = nas.sudo("quloud backup /srv/media", 3).says("store usb is full")
+        failed = nas.sudo("quloud backup /srv/media", 3)
         nas.path("/srv/media/film").unlink()
         expect_restores(nas, back_up(nas, "/srv/media", 3 * MB), "/srv/media/file")
-        failed.says("reserve")
+        failed.says("store usb is full.*reserve")
 
     def forget_and_prune_need_no_free_byte():
         old = back_up(nas, "/srv/old", 20 * MB)
@@ -96,9 +97,10 @@ def story(internet):
         laptop.sudo("quloud backup /srv/new")
         refused.says("store cloud is full.*cap")
         laptop.stop()
-        laptop.sudo(f"quloud --data-dir /srv/new-node recover --from s3://{BUCKET}/nas {cloud.options} --words-file -",
-                    given=" ".join(laptop.words))
-        expect_restores(laptop, f"{kept} --data-dir /srv/new-node", "/srv/letters/file")
+        new = new_machine(internet, "new")
+        cloud.serve(new)
+        recover(new, f"s3://{BUCKET}/nas {cloud.options}", laptop.words)
+        expect_restores(new, kept, "/srv/letters/file", laptop)
         cloud.stop()
 
     yield a_film_that_does_not_fit_blocks_no_later_backup
@@ -107,6 +109,7 @@ def story(internet):
 
 
 def at_any_moment(internet):
+    hub = peers.found(internet)
     disk, nas = Disk(internet, "usb", megabytes=120), started(internet, "nas")
     disk.plug(nas)
     nas.sudo("quloud stores add usb /mnt/usb")
@@ -118,11 +121,9 @@ def at_any_moment(internet):
         filler.unlink()
         nas.sudo("quloud backup /srv/letters")
 
-    def a_full_disk_keeps_its_phrase_and_serves_a_recovery():
+    def a_key_rotation_names_the_full_disk():
         filler = fill(disk)
         nas.sudo("quloud key rotate", 3).says("store usb is full")
-        nas.sudo("quloud --data-dir /srv/new-node recover --from /mnt/usb --words-file -", given=" ".join(nas.words))
-        expect_restores(nas, "latest --data-dir /srv/new-node", "/srv/letters/file")
         filler.unlink()
         nas.sudo("quloud key rotate")
 
@@ -140,8 +141,15 @@ def at_any_moment(internet):
         catches_up(nas, "second")
         expect("own_store_full" not in findings(nas), "the finding has ended")
 
+    def a_full_disk_serves_a_recovery():
+        fill(disk)
+        disk.unplug()
+        new = new_machine(internet, "new")
+        disk.plug(new)
+        recover(new, "/mnt/usb", nas.words)
+        expect_restores(new, "latest", "/srv/photos/more", nas)
+
     def a_friend_with_a_full_disk_is_not_asked_for_quota():
-        hub = peers.found(internet)
         friend, owner = peers.add_member(hub, "friend", 1), Machine(hub.home, "owner")
         peers.join(hub, owner, 1)
         readme.start(owner)
@@ -154,8 +162,9 @@ def at_any_moment(internet):
         owner.sudo("quloud backup /srv/photos")
 
     yield a_disk_fills_up_before_the_first_backup
-    yield a_full_disk_keeps_its_phrase_and_serves_a_recovery
+    yield a_key_rotation_names_the_full_disk
     yield a_second_disk_catches_up_once_it_has_space
+    yield a_full_disk_serves_a_recovery
     yield a_friend_with_a_full_disk_is_not_asked_for_quota
 
 
