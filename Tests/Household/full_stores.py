@@ -1,4 +1,4 @@
-"""A disk without a free byte, and a bucket at its cap."""
+"""A disk without a free byte, a bucket at its cap, and a friend whose disk is full."""
 
 import errno
 import os
@@ -6,7 +6,6 @@ import os
 import peers
 import readme
 from disks import Disk
-from machine import Machine
 from own_buckets import Cloud
 from own_stores import catches_up, findings, new_machine, recover
 from s3_servers import BUCKET, Garage
@@ -109,7 +108,6 @@ def story(internet):
 
 
 def at_any_moment(internet):
-    hub = peers.found(internet)
     disk, nas = Disk(internet, "usb", megabytes=120), started(internet, "nas")
     disk.plug(nas)
     nas.sudo("quloud stores add usb /mnt/usb")
@@ -149,23 +147,27 @@ def at_any_moment(internet):
         recover(new, "/mnt/usb", nas.words)
         expect_restores(new, "latest", "/srv/photos/more", nas)
 
+    yield a_disk_fills_up_before_the_first_backup
+    yield a_key_rotation_names_the_full_disk
+    yield a_second_disk_catches_up_once_it_has_space
+    yield a_full_disk_serves_a_recovery
+
+
+def full_friend(internet):
+    hub = peers.found(internet)
+    friend, owner = peers.add_member(hub, "friend", 1), peers.add_member(hub, "owner", 1)
+
     def a_friend_with_a_full_disk_is_not_asked_for_quota():
-        friend, owner = peers.add_member(hub, "friend", 1), Machine(hub.home, "owner")
-        peers.join(hub, owner, 1)
-        readme.start(owner)
         friend.sudo("quloud config set holder.reserve_free 1000TiB")
         write(owner, "/srv/photos/file", MB)
-        refused = owner.sudo("quloud backup /srv/photos", 3).says("friend is full: only the reserve")
+        refused = owner.sudo("quloud backup /srv/photos", 3)
+        refused.says("friend is full: only the reserve")
         expect("quota" not in refused.text, "the hint does not mention a quota")
         owner.sudo("quloud status", None).says("friend is full: only the reserve")
         friend.sudo("quloud config set holder.reserve_free 0")
         owner.sudo("quloud backup /srv/photos")
 
-    yield a_disk_fills_up_before_the_first_backup
-    yield a_key_rotation_names_the_full_disk
-    yield a_second_disk_catches_up_once_it_has_space
-    yield a_full_disk_serves_a_recovery
     yield a_friend_with_a_full_disk_is_not_asked_for_quota
 
 
-STORIES = {"full-stores": story, "full-at-any-moment": at_any_moment}
+STORIES = {"full-stores": story, "full-at-any-moment": at_any_moment, "full-friend": full_friend}

@@ -19,16 +19,16 @@ import Testing
         var context: OwnerContext { get async throws { try await home.node().owner().context } }
 
         /// Uploads data as a backup does that never gets to its snapshot.
-        func leaveUnfinished(_ count: Int) async throws -> [ChunkID] {
+        func leaveUnfinished(_ count: Int) async throws -> [ChunkRef] {
             let context = try await context
             let run = try await PlacingRun(
                 context, vault: try await context.vaults.current(KeyRing.usual),
                 progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
             return try await run.placing {
-                var chunks: [ChunkID] = []
+                var chunks: [ChunkRef] = []
                 for number in 0..<count / 500_000 {
                     let bytes = testBytes(500_000, seed: 100 + UInt64(number))
-                    chunks.append(try await run.stage.submit(bytes[...], source: [], purpose: .data).value().ref.id)
+                    chunks.append(try await run.stage.submit(bytes[...], source: [], purpose: .data).value().ref)
                 }
                 return chunks
             }.0
@@ -105,9 +105,32 @@ import Testing
         }
     }
 
+    @Test func aLargeFileKeepsItsUploadForAsLongAsItIsToBeSaved() async throws {
+        try await withStore(isBucket: true) { small in
+            let (context, tree, path) = (try await small.context, small.home.tree, Array("/films/file".utf8))
+            tree.write("/films/file", testBytes(5_000_000))
+            let task = BackupTask([Array("/films".utf8)])
+            let chunks = try await small.leaveUnfinished(1_000_000)
+            let progress = FileProgress(
+                series: task.series.key, number: 0, path: try #require(TreePath(Array(path.dropFirst()))),
+                stamp: try await tree.entry(at: path).stamp,
+                segments: chunks.enumerated().map {
+                    Segment(
+                        fileOffset: Int64($0) * 500_000, length: 500_000, chunk: $1, chunkOffset: 0, digest: Bytes32())
+                })
+            try await context.keep(progress, of: progress.subject)
+            let retried = try await RetriedWork(task, of: tree, in: context)
+            let owner = try await small.home.node().owner()
+            #expect(try await !owner.freeSpace(in: context.stores.all, for: retried) { _ in })
+            tree.remove("/films/file")
+            #expect(try await owner.freeSpace(in: context.stores.all, for: retried) { _ in })
+            #expect(try await small.home.catalog.chunks(chunks.map(\.id)).isEmpty)
+        }
+    }
+
     @Test func aFriendKeepsTheUploadThatAFullStoreDrops() async throws {
         try await withStore(isBucket: false, holders: 1) { small in
-            let unfinished = try await small.leaveUnfinished(3_000_000)
+            let unfinished = try await small.leaveUnfinished(3_000_000).map(\.id)
             _ = try await small.backUp("/photos", 2_000_000, seed: 2)
             let owner = try await small.home.node().owner()
             try await owner.catchUpStores { _ in }
