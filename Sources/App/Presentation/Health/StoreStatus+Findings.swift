@@ -31,8 +31,10 @@ extension StoreStatus {
                     + "the running node brings it up to date; `quloud repair` does it now")
         } else if isCurrent, lackingChunks > 0 {
             add(
-                .note, .ownStoreBehind, "some snapshots cannot be restored from store \(name) alone\(lack)",
-                "if another disk has that data, plug both in at the same time")
+                .note, .ownStoreBehind,
+                "snapshots that need its \(HumanText.count(lackingChunks, "missing chunk")) cannot be restored from store \(name) alone",
+                "if another disk has that data, plug both in at the same time; a store that was full may lack only "
+                    + "unneeded data, until that is pruned everywhere")
         }
         if let damage = damageFinding(time) { findings.append(damage) }
         if needsOldPhrase {
