@@ -3,10 +3,10 @@ import Testing
 @testable import QuloudOwner
 
 @Suite struct OutageClockTests {
-    private let clock = OutageClock(patience: .seconds(20))
+    private let clock = OutageClock()
 
     private func began(from start: Int, to end: Int) -> Duration {
-        clock.refused(attemptFrom: .seconds(start), at: .seconds(end))
+        clock.refused(attemptFrom: .seconds(start), at: .seconds(end), patience: .seconds(20))
     }
 
     @Test func silenceCountsFromTheLastSignOfLife() {
