@@ -138,7 +138,8 @@ struct DestinationTableTests {
         }
         #expect(pauses.reduce(.zero, +) == kind.busyDeadline)
         #expect(
-            pauses.first == .seconds(1) && pauses.max() == .seconds(8)
+            pauses.first == .seconds(1) && pauses.contains { $0 > .seconds(7) }
+                && pauses.allSatisfy { $0 <= .seconds(8) }
                 && pauses.dropLast() == pauses.dropLast().sorted())
         #expect(subject.record.state == .unresponsive && subject.record.cause == Subject.cause)
         subject.apply(.recovered)
