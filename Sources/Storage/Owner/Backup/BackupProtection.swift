@@ -27,7 +27,7 @@ struct BackupProtection: Sendable {
         try await RaiseRedundancy(context).run([snapshot])
         try await RaiseRedundancy(context).runForHistory()
         if context.stores.writable.contains(where: { $0.status.writability.value == .writable }) {
-            try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
+            try await FillStores(context, tree: tree, turn: turn, observer: observer).run(retriesFailed: false)
         }
         var result = try await assess(snapshot, head)
         // If new chunks found too few holders, earlier ones would not find more.

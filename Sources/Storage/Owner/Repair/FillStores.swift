@@ -17,11 +17,12 @@ package struct FillStores: Sendable {
     }
 
     /// Returns how many copies were written. A store that fails is marked in the table, and holds up no other.
+    /// - Parameter retriesFailed: false right after a backup, which would wait again for a store that it has left out.
     @discardableResult
-    package func run() async throws -> Int {
+    package func run(retriesFailed: Bool = true) async throws -> Int {
         var written = 0
         // Disks first: they can supply a bucket.
-        let stores = context.stores.writable
+        let stores = context.stores.writable.filter { retriesFailed || $0.status.writability.value != .failing }
         for store in stores.filter({ !$0.store.site.isBucket }) + stores.filter(\.store.site.isBucket) {
             do {
                 written += try await fill(store)

@@ -19,8 +19,6 @@ package struct HealResult: Sendable, Equatable {
     package var unmoved = 0
     /// Holders that have chunks and did not answer. Their copies are not replaced until the grace period is over.
     package var offlineHolders: Set<NodeID> = []
-    /// The peers that had no space for chunks that are still short of replicas.
-    package var fullPeers: DestinationsFull?
     package init() {}
 
     fileprivate mutating func take(_ pass: HealResult) {
@@ -130,7 +128,6 @@ package struct Heal: Sendable {
                 result.fetchedBytes += last.fetchedBytes
                 result.stillBelow = try await stillBelow(besides: last)
                 result.unrecoverable = last.unrecoverable
-                result.fullPeers = last.fullPeers ?? found.fullPeers
                 result.healed = max(0, result.chunks - result.stillBelow - result.unrecoverable.count)
             }
         }

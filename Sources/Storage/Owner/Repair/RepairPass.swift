@@ -55,7 +55,6 @@ struct RepairPass: Sendable {
         var (result, summary) = try await upload.run { try await feed(upload, for: holders, progress) }
         result.healed += summary.complete
         result.replicasPlaced = summary.replicas
-        result.fullPeers = summary.fullPeers
         result.stillBelow = result.chunks - result.healed - result.unrecoverable.count
         progress.finish()
         for note in summary.notes { observer(.note(note)) }

@@ -79,7 +79,8 @@ package struct FullHoldersReport: Codable, Sendable, Equatable {
 }
 
 extension OwnerService {
-    func report(_ full: DestinationsFull) -> FullHoldersReport {
+    func fullHoldersReport() async throws -> FullHoldersReport? {
+        guard let full = try await context.fullPeers() else { return nil }
         let failure = explain(full)
         let problem = String(failure.message.trimmingPrefix("cannot store the data: "))
         return FullHoldersReport(problem: problem, hint: failure.hint ?? "")

@@ -16,8 +16,6 @@ package struct PlacementSummary: Sendable, Equatable {
 
     /// Why peers got nothing more, in a run that own stores kept going.
     package var peerProblem: String?
-    /// The peers that had no space for chunks that are short of replicas.
-    package var fullPeers: DestinationsFull?
 
     /// What came of genuine receipts that did not count, for whoever runs the node.
     var notes: [Note] {

@@ -215,9 +215,6 @@ actor Placer {
         }
         await dropSurplus()
         await session.close()
-        if summary.partial + summary.failed > 0, target.isPeers, !refusing.isEmpty {
-            summary.fullPeers = try await DestinationsFull(refusing, in: context)
-        }
         return summary
     }
 

@@ -22,3 +22,11 @@ extension OwnStores {
         }
     }
 }
+
+extension OwnerContext {
+    /// The peers that are there and have no space; nil if there are none.
+    package func fullPeers() async throws(CatalogError) -> DestinationsFull? {
+        let nodes = destinations.nodes { $0.kind.isPeer && $0.state == .full && $0.freeBytes != nil }
+        return nodes.isEmpty ? nil : try await DestinationsFull(nodes, in: self)
+    }
+}

@@ -133,7 +133,6 @@ final class UploadRun: Sendable {
         summary.partial += max(0, summary.failed - ledger.failed)
         summary.failed = ledger.failed
         if let error = failures.value.first(where: \.isOfPeers)?.error {
-            summary.fullPeers = error as? DestinationsFull
             summary.peerProblem = Self.problem(error)
             summary.fewest = replicasInStores
         }

@@ -26,7 +26,7 @@ package struct HealRequest: Operation {
         report.offlineHolders = try await node.names(of: result.offlineHolders.sorted())
         report.unusableHolders = try await node.unusableHolders()
         report.stores = try await owner.storeStatuses()
-        report.fullHolders = result.fullPeers.map(owner.report)
+        if report.stillBelow > 0 { report.fullHolders = try await owner.fullHoldersReport() }
         if report.stores != nil { report.storeCopies = result.storeCopies }
         report.unrestorable = try await owner.recoverability().backups.filter {
             !$0.survivesMachineLoss && $0.storedSpareHolders >= 0 && ($0.stores == nil || $0.spareHolders < 0)

@@ -178,7 +178,7 @@ extension OwnerService {
             result.held.isEmpty ? [] : try await context.catalog.snapshots().filter { result.held.contains($0.id) }
         report.held = held.isEmpty ? nil : held.map(SnapshotReport.init)
         report.stores = try await storeStatuses()
-        report.fullHolders = result.placement.fullPeers.map(self.report)
+        if report.chunksBelowQuorum > 0 { report.fullHolders = try await fullHoldersReport() }
         return report
     }
 
