@@ -2,8 +2,6 @@ import QuloudCore
 
 /// Prunes one full own store, and leaves the other destinations alone: an unfinished upload may have taken weeks to
 /// reach them. The same work is excluded meanwhile as during a `Prune`.
-///
-/// It drops only the content of files. Manifests take little space, and unfinished backups and older heads lead to them.
 package struct StorePrune: Sendable {
     private let context: OwnerContext
     private let wanted: WantedChunks
@@ -33,31 +31,63 @@ package struct StorePrune: Sendable {
             let page = try await context.catalog.allChunks(numberedAfter: position, limit: Self.batch)
             guard let last = page.last else { return }
             position = last.number
-            try await drop(
-                page.filter { $0.number <= lastUnneeded && !wanted.contains($0.number) }.map(\.id), at: store)
+            try await dropContent(unneeded(in: page), at: store)
         }
+        // Old lists alone are not worth giving the store a head before its data.
+        if try await context.catalog.pendingReleases()[store] != nil { try await dropMetadata(at: store) }
     }
 
     /// Sends the store its pending releases, also before it has the newest head: that head may need their space. A
     /// recovery from the store then finds forgotten snapshots incomplete, and the others whole.
     /// - Returns: how many copies it released.
     package func release(at store: NodeID) async throws -> Int {
-        guard try await context.catalog.pendingReleases()[store] != nil else { return 0 }
-        let survey = HeadSurvey(context)
-        try await survey.ask([store])
-        // Under an earlier phrase, or without an answer, nothing tells what its head needs.
-        let owner = context.stores[store]?.record.owner ?? context.keys.headKey
-        guard owner == context.keys.headKey, survey.kept[store] != nil else { return 0 }
-        var list: [ChunkRef] = []
-        if let head = survey.found.first {
-            list = try await ChunkFetcher(context).listChunks(in: context.keys.content(of: head.record))
+        guard try await context.catalog.pendingReleases()[store] != nil, let list = try await list(at: store) else {
+            return 0
         }
         try await context.catalog.hastenReleases(at: store)
-        let shortage = ReleaseChunks.Shortage(wanted: wanted, list: Set(list.map(\.id)))
+        let shortage = ReleaseChunks.Shortage(wanted: wanted, list: list)
         return try await ReleaseChunks(context, for: shortage).release(at: store).released
     }
 
-    private func drop(_ unneeded: [ChunkID], at store: NodeID) async throws {
+    /// The chunks of the snapshot list that the store's own head leads to. Nil if it does not answer, or its head is
+    /// under an earlier recovery phrase.
+    private func list(at store: NodeID) async throws -> Set<ChunkID>? {
+        let survey = HeadSurvey(context)
+        try await survey.ask([store])
+        let owner = context.stores[store]?.record.owner ?? context.keys.headKey
+        guard owner == context.keys.headKey, survey.kept[store] != nil else { return nil }
+        guard let head = survey.found.first else { return [] }
+        return Set(try await ChunkFetcher(context).listChunks(in: context.keys.content(of: head.record)).map(\.id))
+    }
+
+    private func unneeded(in page: [NumberedChunk]) -> [ChunkID] {
+        page.filter { $0.number <= lastUnneeded && !wanted.contains($0.number) }.map(\.id)
+    }
+
+    /// Manifests take little space, but would keep the packs that they share with content from being deleted. Only those
+    /// go that a plain prune would take, and that no other destination has.
+    private func dropMetadata(at store: NodeID) async throws {
+        guard var kept = try await list(at: store) else { return }
+        for backup in try await context.observed(UnfinishedBackup.self).values {
+            kept.formUnion(backup.parts.joined().map(\.id))
+        }
+        let pages = Pages { [context] (last: NumberedChunk?) async throws(CatalogError) in
+            try await context.catalog.chunks(numberedAfter: last?.number ?? 0, limit: Self.batch)
+        }
+        for try await page in pages {
+            try Task.checkCancellation()
+            let candidates = unneeded(in: page).filter { !kept.contains($0) }
+            guard !candidates.isEmpty else { continue }
+            let chunks = try await context.catalog.chunks(candidates)
+            let replicas = try await context.catalog.replicas(of: candidates)
+            let onlyHere = candidates.filter {
+                chunks[$0]?.purpose == .metadata && replicas[$0]?.map(\.node) == [store]
+            }
+            try await context.catalog.letGo(onlyHere)
+        }
+    }
+
+    private func dropContent(_ unneeded: [ChunkID], at store: NodeID) async throws {
         guard !unneeded.isEmpty else { return }
         let replicas = try await context.catalog.replicas(of: unneeded)
         let chunks = try await context.catalog.chunks(unneeded)
