@@ -165,7 +165,6 @@ def story(internet):
         restore()
 
     def an_unsorted_listing_is_enough_for_a_recovery():
-        nas.stop()
         with cloud.failing("GET ? 999 unordered"):
             nas.sudo(f"quloud recover --config /srv/new.toml --data-dir /srv/new --from {cloud.options} --words-file -",
                      given=" ".join(words))
@@ -177,6 +176,6 @@ def story(internet):
     yield a_bucket_that_could_not_be_recovered_from_is_not_added
     yield a_busy_bucket_is_waited_for
     yield a_wrong_key_is_refused
-    yield an_emptied_bucket_is_started_again
     yield an_unsorted_listing_is_enough_for_a_recovery
+    yield an_emptied_bucket_is_started_again
     cloud.server.communicate()

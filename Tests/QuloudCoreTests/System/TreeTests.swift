@@ -203,6 +203,18 @@ extension SystemTests {
             }
         }
 
+        @Test func ownDataOnAHungDiskIsLeftOutWithoutLookingAtIt() async throws {
+            try await with { owner in
+                owner.tree.write("/var/own/key", [1])
+                owner.tree.link("/home/bind", to: "/var/own")
+                let own = [Array("/var/own".utf8)]
+                let result = try await owner.backup(["/home", "/var"]) { ($0.own, $0.ownStalled) = (own, own) }
+                let saved = try await owner.restore(result.snapshot).keys
+                #expect(!saved.contains("var/own"))
+                #expect(saved.contains("home/bind"), "only a look would have shown that it is the same folder")
+            }
+        }
+
         @Test func aPathIsFoundAsItWasTyped() async throws {
             try await with { owner in
                 owner.tree.write("/home/docs/a", [1])

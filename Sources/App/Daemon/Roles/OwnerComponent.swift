@@ -153,7 +153,16 @@ struct OwnerComponent: Component {
         ] {
             folders.own.append(await tree.resolvePresent(Array(path.utf8)))
         }
-        for store in stores { folders.own.append(SystemPath.normalised(Array(await store.realFolder().utf8))) }
+        var storeFolders: [SystemPath] = []
+        for store in stores { storeFolders.append(SystemPath.normalised(Array(await store.realFolder().utf8))) }
+        folders.own += storeFolders
+        folders.stalled = { [storeFolders] in
+            let stalled = zip(stores, storeFolders).filter { store, _ in store.delay.value != nil }
+            let paths = stalled.flatMap { store, folder in
+                [folder, store.lastRealFolder.map { SystemPath($0.utf8) } ?? folder]
+            }
+            return paths + paths.flatMap(MountViews().otherNames)
+        }
         folders.excludes = configuration.owner.excludes
         folders.home = HomeFolder(ConfigurationPaths.current(environment: Environment.all()).home)
         folders.host = configuration.node.shownName

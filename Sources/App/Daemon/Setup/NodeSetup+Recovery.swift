@@ -123,6 +123,10 @@ extension NodeSetup {
                     for store in owner.context.stores.all
                     where sources.contains(where: { $0.id == store.id.description }) {
                         if let failure = store.failure { throw failure }
+                        guard let listing = store.record.failures.of(.listing) else { continue }
+                        let text =
+                            "store \(store.store.name): \(listing.problem); check it before you give up any snapshot"
+                        emit(.note(NoteReport(isWarning: true, isNews: true, text: text)))
                     }
                     let recovery: @Sendable () async throws -> RecoverReport = {
                         if gathersStrangers { try await Self.awaitStrangers(emit: emit) }

@@ -36,6 +36,8 @@ package struct BackupTask: Sendable {
     package var leavesOut = LeftOut()
     /// Directories that are never read, by whatever path they are reached: this node's own data.
     package var own: [SystemPath] = []
+    /// Those of them on a disk that does not respond. Looking at one would hold up the backup.
+    package var ownStalled: [SystemPath] = []
     /// Paths whose content is read elsewhere.
     package var places: [SourcePlace] = []
     /// Mount points below the paths that their places do not have.

@@ -27,7 +27,7 @@ struct BackupSurvey: Sendable {
         try Task.checkCancellation()
         let named = task.paths.filter { entries[$0] != nil }
         if named.isEmpty, let first = unreadable.first { throw first }
-        let own = await OwnData(task.own, in: tree)
+        let own = await OwnData(of: task, in: tree)
         try await check(task, named, entries, own)
         return Result(
             roots: try Self.roots(named).compactMap { root in

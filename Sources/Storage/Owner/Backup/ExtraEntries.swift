@@ -48,7 +48,7 @@ package struct ExtraEntries: Sendable {
             snapshot, browser, tree, target, isSelected
         )
         (rules, leavesOut) = (ExcludeRules(task.excludes), task.leavesOut)
-        own = await OwnData(task.own, in: tree)
+        own = await OwnData(of: task, in: tree)
         mounts = await tree.mountPoints()
     }
 

@@ -15,11 +15,14 @@ struct OwnData: Sendable {
     private static let sampleSizeMax: Int64 = 500
 
     private var folders: [Folder] = []
+    /// Known by their paths alone.
+    private var stalled: [SystemPath] = []
 
     init() {}
 
-    init(_ paths: [SystemPath], in tree: any SourceTree) async {
-        for path in paths {
+    init(of task: BackupTask, in tree: any SourceTree) async {
+        stalled = task.ownStalled
+        for path in task.own where !stalled.contains(path) {
             guard let entry = try? await tree.entry(at: path) else { continue }
             let names = (try? await tree.names(in: path))?.names.map(\.bytes) ?? []
             folders.append(Folder(path: path, identity: entry.stamp.identity, names: Set(names)))
@@ -38,7 +41,7 @@ struct OwnData: Sendable {
     func names(
         among listed: [DirectoryNames.Name], in directory: SystemPath, of tree: any SourceTree
     ) async -> Set<[UInt8]> {
-        var own: Set<[UInt8]> = []
+        var own = Set(stalled.filter { TreeWalk.parent(of: $0) == directory }.map(TreeWalk.name))
         for folder in folders where listed.count > folder.names.count / 2 {
             let shared = listed.map(\.bytes).filter(folder.names.contains)
             guard shared.count > folder.names.count / 2, await isView(directory, of: folder, shared, in: tree) else {

@@ -93,6 +93,7 @@ extension OwnerService {
         }
         task.host = folders.host
         task.own = folders.own + folders.mounts()
+        task.ownStalled = folders.stalled()
         return task
     }
 }

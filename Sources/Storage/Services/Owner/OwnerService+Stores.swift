@@ -63,7 +63,7 @@ extension OwnerService {
         guard context.settings.isAlone, context.stores.attached.isEmpty else { return }
         throw Failure(
             .failed, "no store can be read (\(context.stores.all.map(\.absence).joined(separator: "; ")))",
-            hint: "plug in and mount a disk, or run `quloud stores` to see what to do")
+            hint: context.stores.remedy)
     }
 
     package func requireNetwork(for command: String) throws(Failure) {

@@ -35,6 +35,8 @@ package struct OwnerService: Sendable {
         package var own: [SystemPath] = []
         /// Where snapshots, or those directories, are mounted now.
         package var mounts: @Sendable () -> [SystemPath] = { [] }
+        /// Those of all these whose disk does not respond now.
+        package var stalled: @Sendable () -> [SystemPath] = { [] }
         /// Patterns of the configuration.
         package var excludes: [String] = []
         package var home = HomeFolder()

@@ -22,6 +22,8 @@ actor StoreSocket {
     private var medium: (any StoreMedium)?
     private var followingDelay: Task<Void, Never>?
     private var open: StoreHolder?
+    /// The failure that was logged last, until a look succeeds.
+    private var lastFailure: Failure?
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
     private nonisolated let looks = Latest(Looks())
 
@@ -69,12 +71,14 @@ actor StoreSocket {
         do {
             try await follow(known)
             backoff.reset()
+            lastFailure = nil
             return site.isBucket ? Self.bucketPause : Self.diskPause
         } catch {
             guard !Task.isCancelled else { return .zero }
             let failure = Failure(error, of: known.store)
             let cause = (error as? BlobStoreError)?.cause
-            if status.cause != failure { tell(.ownStoreFailed, failure.message) }
+            if failure != lastFailure { tell(.ownStoreFailed, failure.message) }
+            lastFailure = failure
             await detach(
                 as: cause == .refused || failure.kind == .wrongKey ? .refused(failure) : .unresponsive(failure))
             guard cause == .unresponsive else { return backoff.next() }

@@ -26,6 +26,14 @@ extension Failure {
         return Failure(
             .partly,
             "no store can take data (\(stores.all.map(\.absence).joined(separator: "; "))); nothing was stored",
-            hint: ejected ?? "plug in and mount a disk, or run `quloud stores` to see what to do")
+            hint: ejected ?? stores.remedy)
+    }
+}
+
+extension OwnStores {
+    /// What to do if none can be used.
+    package var remedy: String {
+        all.compactMap(\.status.cause?.hint).first
+            ?? "plug in and mount a disk, or run `quloud stores` to see what to do"
     }
 }
