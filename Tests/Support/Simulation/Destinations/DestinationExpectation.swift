@@ -13,12 +13,13 @@ struct DestinationExpectation: Sendable {
         case all
     }
 
-    let harm: Harm
+    var harm: Harm
     var cause: [String] = []
     /// What the hint has to ask for. The world ends the trouble by doing that.
     var remedy: [String] = []
     /// Causes that would mislead.
     var untrue: [String] = []
+    var isNameKnown = true
 
     private static let silence = ["unresponsive", "not respond", "not answer", "no answer", "stopped responding"]
     private static let absence = ["unplugged", "offline"]
@@ -30,7 +31,18 @@ struct DestinationExpectation: Sendable {
         self.untrue = untrue
     }
 
-    init(of trouble: DestinationTrouble, at route: DestinationCase.Route) {
+    init(_ cell: DestinationCase) {
+        self = Self(of: cell.trouble, at: cell.route)
+        guard cell.job == .recovery else { return }
+        // A new machine knows neither who held the data, nor on which file system a store was.
+        if cell.route == .disk, cell.trouble == .state(.emptied) { self = Self(.all, cause: ["unplugged"]) }
+        if !cell.route.isStore, [.state(.away), .state(.unresponsive), .state(.refused)].contains(cell.trouble) {
+            cause.append("no holder answered")
+            isNameKnown = false
+        }
+    }
+
+    private init(of trouble: DestinationTrouble, at route: DestinationCase.Route) {
         switch trouble {
         case .state(let state): self = route.isStore ? Self.ofStore(state, route) : Self.ofPeer(state)
         case .hungVolume: self.init(.all, cause: Self.silence + ["offline", "unusable"])

@@ -40,10 +40,10 @@ struct DestinationOwner: Sendable {
     /// - Parameter isDaemon: false for the command that recovers, which writes to no store.
     init(
         _ node: NodeID, on disk: Disk, machine: LinkMachine?, using destinations: [TestDestination], isDaemon: Bool,
-        in network: DestinationNetwork
+        quorum: Int, in network: DestinationNetwork
     ) async throws {
         let stage = network.stage
-        let settings = Self.settings(peers: destinations.count { !$0.route.isStore })
+        let settings = Self.settings(quorum: quorum, isAlone: destinations.allSatisfy(\.route.isStore))
         try await disk.catalog.setQuorum(to: settings.quorum)
         let (context, attachment) = try network.startOwner(node, on: machine, catalog: disk.catalog, settings: settings)
         let journal = EventJournal(now: { stage.clock.now })
@@ -150,9 +150,9 @@ struct DestinationOwner: Sendable {
 
     // MARK: Wiring
 
-    private static func settings(peers: Int) -> OwnerSettings {
+    private static func settings(quorum: Int, isAlone: Bool) -> OwnerSettings {
         var settings = OwnerSettings()
-        (settings.quorum, settings.isAlone) = (max(1, peers), peers == 0)
+        (settings.quorum, settings.isAlone) = (quorum, isAlone)
         (settings.memoryMax, settings.compressionLevel) = (8 << 20, 1)
         settings.chunkSizes = ChunkSizes(least: 8192, average: 16_384, most: 32_768, bundled: 1024)
         // A prune releases at once.

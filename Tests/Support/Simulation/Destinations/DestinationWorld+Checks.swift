@@ -5,8 +5,6 @@ import QuloudTestKit
 
 /// The four things that must hold in every case.
 extension DestinationWorld {
-    private static let statusPause: Duration = .seconds(20)
-
     /// The operation ends in time, and its error is true.
     func check(_ outcome: Outcome) async {
         guard !outcome.isLate else {
@@ -24,7 +22,7 @@ extension DestinationWorld {
     }
 
     /// The healthy destination has got what the operation owes it.
-    func checkHealthy(since start: Duration, of owner: DestinationOwner) async throws {
+    func checkHealthy(after outcome: Outcome, since start: Duration, of owner: DestinationOwner) async throws {
         guard let healthy else { return }
         let catalog = owner.service.context.catalog
         switch cell.job {
@@ -39,6 +37,8 @@ extension DestinationWorld {
             if replicas.isEmpty || replicas.contains(where: { $0.provenAt < moment }) {
                 fail(.healthy, "its replicas were not proved")
             }
+        // Nothing is released while the only peer has a head that needs it.
+        case .prune where !cell.route.isStore && healthy.route.isStore && outcome.failure != nil: break
         case .prune:
             let pending = try await catalog.pendingReleases()[healthy.id]?.copies ?? 0
             let trashed = try await owner.index(of: healthy)?.usage().trashedChunks ?? 0
@@ -77,6 +77,15 @@ extension DestinationWorld {
         return false
     }
 
+    /// Does what the alarm about a store's damaged replicas asks for.
+    func endDamageAlarms(of owner: DestinationOwner) async throws {
+        for store in destinations where store.route.isStore {
+            checkRecovered(await owner.audit(store.name, within: deadline))
+        }
+        let left = try await owner.status().findings.filter { $0.name == .ownStoreDamaged && $0.severity > .note }
+        if !left.isEmpty { fail(.recovery, "an audit does not end the alarm: \(Self.text(of: left))") }
+    }
+
     func checkRecovered(_ outcome: Outcome) {
         guard outcome.failure != nil || outcome.isLate else { return }
         fail(.recovery, "afterwards, an operation \(outcome.isLate ? "does not end" : "fails"): \(outcome.text)")
@@ -86,6 +95,7 @@ extension DestinationWorld {
         _ owner: DestinationOwner, atMost limit: Duration, until isMet: (StatusReport) -> Bool
     ) async throws -> StatusReport {
         let end = stage.clock.uptime + limit
+        var pause = Duration.seconds(5)
         while true {
             let asked = stage.clock.uptime
             let answer = try await stage.clock.limit(deadline) {
@@ -93,13 +103,16 @@ extension DestinationWorld {
             }
             guard let status = answer else { throw Failure(.failed, "status does not answer") }
             if isMet(status) || asked >= end { return status }
-            try await stage.clock.sleep(for: Self.statusPause)
+            try await stage.clock.sleep(for: min(pause, end - asked))
+            pause = min(pause * 2, .seconds(120))
         }
     }
 
     private func isAlarm(_ finding: Finding) -> Bool {
+        // The damage is what a repair was given to do.
+        if finding.name == .ownStoreDamaged, cell.job == .repair { return false }
         // The first is true while all is well, and the second until the set's next backup.
-        finding.severity >= .attention && ![.strangersOnly, .backupFailed].contains(finding.name)
+        return finding.severity >= .attention && ![.strangersOnly, .backupFailed].contains(finding.name)
     }
 
     private func statusProblem(_ status: StatusReport) -> String? {
@@ -108,7 +121,9 @@ extension DestinationWorld {
             let state = status.owner?.stores?.first { $0.name == subject.name }?.state
             return state == .unplugged ? nil : "does not call it unplugged"
         }
-        let naming = status.findings.filter { $0.name != .backupFailed && $0.text.contains(subject.name) }
+        let naming = status.findings.filter {
+            ![.backupFailed, .ownStoreDamaged].contains($0.name) && $0.text.contains(subject.name)
+        }
         guard let first = naming.first else { return "does not name it" }
         guard let finding = naming.first(where: { flaw(in: $0.text) == nil }) else { return flaw(in: first.text) }
         if finding.hint.isEmpty { return "has no hint" }
@@ -123,7 +138,7 @@ extension DestinationWorld {
 
     private func flaw(in text: String) -> String? {
         let text = text.lowercased()
-        guard text.contains(subject.name) else { return "does not name it" }
+        guard text.contains(subject.name) || !expectation.isNameKnown else { return "does not name it" }
         if let untrue = expectation.untrue.first(where: text.contains) { return "calls it \(untrue)" }
         return expectation.cause.contains(where: text.contains) ? nil : "lacks the cause (\(expectation.cause[0]))"
     }

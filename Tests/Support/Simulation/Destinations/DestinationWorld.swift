@@ -19,6 +19,7 @@ final class DestinationWorld {
     private let network: DestinationNetwork
     private let node: NodeID
     private let machine: LinkMachine?
+    private var quorum: Int
     private var disk = DestinationOwner.Disk()
     /// The files as they are now, and as each snapshot has them.
     private var files: [String: [UInt8]] = [:]
@@ -33,11 +34,12 @@ final class DestinationWorld {
     init(_ cell: DestinationCase, in network: DestinationNetwork, result: Latest<DestinationResult>) throws {
         (self.cell, self.network, self.result) = (cell, network, result)
         stage = network.stage
-        expectation = DestinationExpectation(of: cell.trouble, at: cell.route)
+        expectation = DestinationExpectation(cell)
         subject = try TestDestination(cell.route, named: "tested", in: network)
         healthy = try cell.company.route.map { try TestDestination($0, named: "healthy", in: network) }
         let keys = try NodeKeys(secret: SecretBytes(copying: World.nodeSecret(0)))
         node = keys.id
+        quorum = max(1, [cell.route, cell.company.route].count { $0?.isStore == false })
         machine = cell.route == .linkedMember ? network.machine("owner", keys: keys, as: .owner) : nil
     }
 
@@ -77,11 +79,20 @@ final class DestinationWorld {
         switch cell.job {
         case .backup, .restore, .audit, .recovery: break
         case .repair: try await loseReplicas(of: owner)
-        case .prune:
-            let first = newest
-            try require(try await backUp(with: owner))
-            if let first { try require(await owner.forget(first, within: deadline)) }
+        case .prune: try await forgetSnapshot(of: owner)
         }
+    }
+
+    /// Gives a prune something to release. It needs a quorum for its head, which one healthy member is to fill.
+    private func forgetSnapshot(of owner: DestinationOwner) async throws {
+        guard let first = newest else { return }
+        try require(try await backUp(with: owner))
+        try require(await owner.forget(first, within: deadline))
+        guard quorum > 1 else { return }
+        await stopOwner()
+        quorum = 1
+        _ = try await startOwner(isDaemon: true)
+        try await stage.clock.sleep(for: .seconds(5))
     }
 
     /// Gives a repair something to write to each destination.
@@ -110,7 +121,7 @@ final class DestinationWorld {
         let outcome = try await performJob(with: owner)
         result.update { $0.took = stage.clock.uptime - start }
         await check(outcome)
-        try await checkHealthy(since: start, of: owner)
+        try await checkHealthy(after: outcome, since: start, of: owner)
         // A node learns that a destination takes nothing only by writing to it.
         if expectation.harm == .writes, !cell.job.addsReplicas { _ = try await backUp(with: owner) }
         if expectation.harm != .none, expectation.harm != .some || outcome.failure != nil {
@@ -119,6 +130,7 @@ final class DestinationWorld {
         applyRemedy()
         guard try await awaitCalm(of: owner) else { return }
         checkRecovered(try await performJob(with: owner))
+        if cell.job == .repair { try await endDamageAlarms(of: owner) }
         if cell.job != .restore { checkRecovered(await restore(with: owner)) }
     }
 
@@ -200,7 +212,7 @@ final class DestinationWorld {
 
     private func startOwner(isDaemon: Bool) async throws -> DestinationOwner {
         let started = try await DestinationOwner(
-            node, on: disk, machine: machine, using: destinations, isDaemon: isDaemon, in: network)
+            node, on: disk, machine: machine, using: destinations, isDaemon: isDaemon, quorum: quorum, in: network)
         owner = started
         return started
     }

@@ -19,7 +19,7 @@ struct FaultyBlobs: BlobStore {
     }
 
     func size(of pack: PackID) async throws(BlobStoreError) -> Int64? {
-        try await pass(.measure)
+        try await pass(.sizePack)
         return try await base.size(of: pack)
     }
 

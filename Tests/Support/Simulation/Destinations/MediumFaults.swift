@@ -4,7 +4,8 @@ import QuloudFiles
 /// Stands between a destination's code and its disk or bucket, and delays, blocks or fails calls.
 final class MediumFaults: Sendable {
     enum Call: Equatable, Sendable {
-        case identify, identifyFileSystem, checkWriting, measure, openIndex, listFiles, listPacks, readPack, remove
+        case identify, identifyFileSystem, checkWriting, measure, openIndex, listFiles, listPacks, sizePack, readPack,
+            remove
         case readFile(String)
         case write(bytes: Int)
 

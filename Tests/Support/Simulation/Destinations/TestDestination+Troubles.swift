@@ -112,8 +112,12 @@ extension TestDestination {
             }
             return impose(MediumFaults.Rule(effect: effect, writeObstacle: "it is mounted read-only"))
         case .linkedMember, .relayedMember, .stranger:
-            let remount = strike { $0.changesStore ? .fail(Self.readOnly) : nil }
-            // A holder writes nothing more after a failed write, and its own status asks for a restart.
+            // A blob store takes nothing more after a failed write, and the holder's status asks for a restart.
+            let hasFailed = Latest(false)
+            let remount = strike { call in
+                if call.changesStore { hasFailed.set(true) }
+                return call.changesStore || call == .measure && hasFailed.value ? .fail(Self.readOnly) : nil
+            }
             return {
                 remount()
                 self.start()
