@@ -22,10 +22,16 @@ extension FillStores {
         _ = try await HeadKeeper(context).giveToStores(head, full: store.id)
     }
 
-    /// Whether a store that lacks nothing is still full. A bucket tells that only by refusing a write.
+    /// A bucket shows its cap only by refusing a write, so after this long nothing is known of it. The backup that failed
+    /// stays a finding.
+    private static let capRemembered: Duration = .seconds(600)
+
+    /// Whether a store that lacks nothing is still full.
     func isStillFull(_ store: KnownStore) async throws -> Bool {
         guard store.status.writability.value == .full else { return false }
-        guard store.status.kind == .disk else { return true }
+        guard store.status.kind == .disk else {
+            return context.time.uptime - (store.status.writability.since?.uptime ?? .zero) < Self.capRemembered
+        }
         return try await !Discovery(context).ask(store.id, missedAfter: nil).takesChunks
     }
 

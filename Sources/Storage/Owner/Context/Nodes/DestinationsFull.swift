@@ -125,7 +125,7 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
     package let shortages: [NodeID: SpaceShortage]
 
     /// Asks them why, since a refusal does not say.
-    init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
+    package init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
         let profiles = await Greeting(context).ask(nodes.sorted())
         try await StoreCheck(context).record(
             profiles.filter { context.destinations[$0.key].kind.isPeer && $0.value.worksWith(.own) })
@@ -138,6 +138,12 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
     }
 
     package func explain(naming name: (NodeID) -> String?) -> Failure {
+        let (causes, hint) = words(naming: name)
+        let start = shortages.values.contains(where: \.kind.isPeer) ? "cannot store the data: " : ""
+        return Failure(.partly, start + causes, hint: hint)
+    }
+
+    package func words(naming name: (NodeID) -> String?) -> (causes: String, hint: String) {
         let named = shortages.map { node, shortage in
             let label = labels[node] ?? ""
             let names = shortage.kind.isPeer ? Self.names(of: [node: label], name) : ["store \(label)"]
@@ -147,7 +153,6 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
         let hints = Dictionary(grouping: named, by: \.shortage.hint).map { hint, alike in
             alike.count == named.count ? hint : "\(alike.map(\.name).joined(separator: ", ")): \(hint)"
         }
-        let start = named.contains(where: \.shortage.kind.isPeer) ? "cannot store the data: " : ""
-        return Failure(.partly, start + causes, hint: hints.sorted().joined(separator: ". "))
+        return (causes, hints.sorted().joined(separator: ". "))
     }
 }
