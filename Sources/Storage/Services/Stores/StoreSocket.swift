@@ -24,6 +24,8 @@ actor StoreSocket {
     private var open: StoreHolder?
     /// The failure that was logged last, until a look succeeds.
     private var lastFailure: Failure?
+    /// A holder has given up on the store, and none has read a pack since.
+    private var isDoubted = false
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
     private nonisolated let looks = Latest(Looks())
 
@@ -123,7 +125,8 @@ actor StoreSocket {
     /// A holder that has given up on its store begins afresh, and so does one whose disk was remounted with other rights.
     private func needsReopening() async -> Bool {
         guard let holder = open else { return false }
-        if holder.context.watch.problem != nil { return true }
+        isDoubted = holder.context.watch.problem != nil
+        if isDoubted { return true }
         guard holder.writeObstacle != StoreHolder.readOnly else { return false }
         return await medium?.writeObstacle() != holder.writeObstacle
     }
@@ -179,6 +182,9 @@ actor StoreSocket {
         let fileSystem = try await medium.fileSystemID()
         let opened = try await opener.open(known.store, on: medium)
         open = opened
+        if isDoubted || context.stores[id]?.record.failures.of(.listing) != nil {
+            try await opened.requireReadablePacks()
+        }
         try await context.note(about: id) { ($0.fileSystem, $0.emptiedAt) = (fileSystem, nil) }
         apply(.attached)
         if let obstacle = opened.faultyObstacle { apply(.readOnly(.unwritable(known.store, because: obstacle))) }
