@@ -207,6 +207,16 @@ import Testing
         }
     }
 
+    @Test func aReplicaThatCannotBeReadIsNamedAndIsAnAlarm() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            let holding = try #require(try await bucket.index.holdings(after: nil, limit: 1).first)
+            bucket.place.blobs.failToRead(holding.key)
+            let report = try await home.perform(AuditRequest(node: "cloud"))
+            #expect(report.text.contains("could not read 1 replica") && report.postponed?.map(\.name) == ["cloud"])
+            #expect(try await bucket.finding(.ownStoreDamaged)?.severity == .attention)
+        }
+    }
+
     @Test func aListingThatFailsInAnAuditIsAnAlarmUntilOneSucceeds() async throws {
         try await withBucket(lockDays: 0) { home, bucket in
             bucket.place.blobs.setAbsent(true)

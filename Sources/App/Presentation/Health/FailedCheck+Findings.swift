@@ -15,7 +15,9 @@ extension FailedCheck {
 extension StoreStatus {
     /// A repair hides the damage, but not its cause.
     func damageFinding(_ time: TimeText) -> Finding? {
-        guard let failures = record?.failures, failures > 0 else { return nil }
+        guard let failures = record?.failures, failures > 0, lostAt != nil || unreadFinding == nil else {
+            return unreadFinding
+        }
         let text =
             "store \(SafeText.line(name)) has lost or damaged \(HumanText.count(failures, "replica")) in the last 30 days"
         let cause =
@@ -31,6 +33,14 @@ extension StoreStatus {
             .attention, .ownStoreDamaged, of: name, "\(text), last found \(time.words(lostAt))",
             hint: "\(cause); then run `quloud repair` and `quloud audit --node \(Wording.argument(name))`, "
                 + "which ends this alarm if it finds no more damage")
+    }
+
+    private var unreadFinding: Finding? {
+        guard let suspectChunks, state == .attached, problem == nil else { return nil }
+        return Finding(
+            .attention, .ownStoreDamaged, of: name,
+            "store \(SafeText.line(name)) could not read \(HumanText.count(suspectChunks, "replica")) in an audit",
+            hint: "check the disk or the service, then run `quloud audit --node \(Wording.argument(name))`")
     }
 
     /// For the table of stores; nil until a replica has been audited or lost.

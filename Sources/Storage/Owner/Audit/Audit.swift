@@ -209,7 +209,7 @@ package actor Audit {
         let verb = LossRule.verb(for: replica, evidence, terms ?? context.terms)
         switch evidence {
         case .proof: result.valid += 1
-        case .excuse: if case .lose = verb {} else { result.undecided += 1 }
+        case .excuse: if case .lose = verb {} else { result.postponed[replica.node, default: 0] += 1 }
         case .wrongProof, .denial, .damage: break
         }
         return ReplicaChange(replica, verb)

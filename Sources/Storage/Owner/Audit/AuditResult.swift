@@ -21,8 +21,9 @@ package struct AuditResult: Sendable, Equatable {
     /// Silent nodes' replicas left out.
     package var challenged = 0
     package var valid = 0
-    /// Answered, but nothing could be concluded now.
-    package var undecided = 0
+    /// By holder: the replicas for which it answered, but nothing could be concluded now.
+    package var postponed: [NodeID: Int] = [:]
+    package var undecided: Int { postponed.values.reduce(0, +) }
     /// By what their nodes said or proved; see `silent` for those of nodes that say nothing.
     package var lost: [Finding] = []
     package var silent: [NodeID: SilentNode] = [:]

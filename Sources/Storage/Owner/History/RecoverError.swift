@@ -47,7 +47,8 @@ extension RecoverError: PeerError {
                 ?? "abandon all earlier snapshots so that new backups can be made"
             return Failure(
                 .failed, "cannot recover: no holder returned the snapshot list of catalog head \(head)",
-                hint: "start more holders and try again; if they are gone for good, add --without-list to \(without)")
+                hint: "start more holders, or check that the stores can be read, and try again; only if they are "
+                    + "gone for good, add --without-list to \(without)")
         }
     }
 }
@@ -55,8 +56,10 @@ extension RecoverError: PeerError {
 extension KnownStore {
     /// Why it did not say which head it keeps.
     var silence: String {
-        let fallback = isAway ? "it is \(isEjected ? "ejected" : "unplugged")" : "it did not answer"
-        return status.cause?.message ?? fallback
+        if let cause = status.cause { return cause.message }
+        guard isAway else { return "it did not answer" }
+        // A new machine does not know the disk, and cannot tell the two apart.
+        return isEjected ? "it is ejected" : "it is unplugged, or \(store.site.place) no longer contains it"
     }
 }
 

@@ -207,7 +207,8 @@ extension Finding.Name {
         case .ownStoreFull: ("stores", "An own store has no space left.")
         case .ownStoreOldPhrase:
             ("stores", "An own store has not been attached since the recovery phrase was replaced.")
-        case .ownStoreDamaged: ("stores", "An own store has lost or damaged replicas in the last 30 days.")
+        case .ownStoreDamaged:
+            ("stores", "An own store has lost or damaged replicas in the last 30 days, or cannot read some.")
         case .ownStoreSameDisk: ("stores", "An own store is on the disk of the data directory or of a backup set.")
         case .bucketRules:
             ("stores", "A bucket's rules delete its objects or never its old versions, or cannot be checked.")

@@ -86,8 +86,10 @@ extension OwnerService {
     /// Adds what the last weeks have shown of the stores' reliability.
     func withRecords(_ stores: [StoreStatus]) async throws -> [StoreStatus] {
         let (records, losses) = (try await context.records(), try await context.observed(LossRecord.self))
+        let held = try await context.catalog.summary().stores.map(\.holder).filter { $0.replicas.suspect > 0 }
         return stores.map { store in
             var store = store
+            store.suspectChunks = held.first { $0.node.id.description == store.node }?.replicas.suspect
             store.record = NodeID(hex: store.node).flatMap { records[$0] }.map(OwnerStatus.Record.init)
             store.record?.avoidedFor = nil
             if store.record?.failures ?? 0 > 0 { store.lostAt = losses[store.node]?.at.milliseconds }

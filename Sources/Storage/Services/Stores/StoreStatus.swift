@@ -75,6 +75,8 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var record: OwnerStatus.Record?
     /// When it was last found to have lost or damaged a replica; nil once a full audit of it has passed.
     package var lostAt: Int64?
+    /// Replicas that an audit could not read, and that have not been replaced yet; nil if there are none.
+    package var suspectChunks: Int?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }

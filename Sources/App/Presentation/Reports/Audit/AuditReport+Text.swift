@@ -30,6 +30,9 @@ extension AuditReport {
                 + "\(HumanText.percent($0.share)); the running node will continue it"
         }
         lines += silent.map { $0.text(grace: graceSeconds) }
+        lines += (postponed ?? []).map {
+            "\(who($0.node, $0.name, $0.label)) could not read \(HumanText.count($0.replicas, "replica")) just now"
+        }
         lines += unaskedHolders.map(\.text) + storeLines
         return lines.joined(separator: "\n") + "\n" + findings
     }
@@ -123,7 +126,7 @@ extension AuditReport {
         if undecided > 0 {
             return Failure(
                 .partly, "\(HumanText.count(undecided, "replica was", "replicas were")) not proved",
-                hint: "run `quloud status` to see which holders postponed their proofs, then run `quloud audit` again")
+                hint: "run `quloud status` to see what to do, then run `quloud audit` again")
         }
         guard !slow.isEmpty else { return storeShortfall }
         return Failure(

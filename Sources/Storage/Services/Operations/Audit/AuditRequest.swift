@@ -53,12 +53,7 @@ package struct AuditRequest: Operation {
         if result.challenged == 0, self.node == nil, chunk == nil {
             report.chunksWithoutReplica = try await owner.context.catalog.summary().chunksWithoutReplica
         }
-        report.name(by: node.friends)
-        for (index, copy) in report.lost.enumerated() {
-            if let store = stores.first(where: { $0.id.description == copy.node }) {
-                report.lost[index].name = store.store.name
-            }
-        }
+        report.name(by: node.friends, in: owner.context)
         if !stores.isEmpty {
             report.stores = try await owner.storeStatuses()?.filter { one in
                 stores.contains { $0.store.name == one.name }
@@ -125,6 +120,8 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var listedStores: [String]?
     /// Stores that stopped answering during the audit; nil if there are none.
     package var unansweredStores: [String]?
+    /// Holders and stores that answered, but could not read some replicas; nil if there are none.
+    package var postponed: [UnaskedNodeReport]?
 }
 
 package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {
@@ -162,12 +159,22 @@ package struct SilentNodeReport: Codable, Sendable, Equatable, NamedNode {
 }
 
 extension AuditReport {
-    fileprivate mutating func name(by friends: FriendBook) {
-        lost.name(by: friends)
-        suspect?.name(by: friends)
-        slow.name(by: friends)
-        silent.name(by: friends)
-        unasked?.name(by: friends)
+    fileprivate mutating func name(by friends: FriendBook, in context: OwnerContext) {
+        func name<Row: NamedNode>(_ rows: [Row]) -> [Row] {
+            var rows = rows
+            rows.name(by: friends, isStranger: context.isStranger)
+            for (index, row) in rows.enumerated() {
+                if let store = NodeID(hex: row.node).flatMap({ context.stores[$0] }) {
+                    rows[index].name = store.store.name
+                }
+            }
+            return rows
+        }
+        lost = name(lost)
+        suspect = suspect.map(name)
+        silent = name(silent)
+        unasked = unasked.map(name)
+        postponed = postponed.map(name)
     }
 
     fileprivate init(
@@ -188,6 +195,10 @@ extension AuditReport {
         unasked = missed.map {
             UnaskedNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", replicas: $0.value)
         }
+        let unread = result.postponed.sorted { $0.key < $1.key }.map {
+            UnaskedNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", replicas: $0.value)
+        }
+        postponed = unread.isEmpty ? nil : unread
         suspect = result.suspect.map { finding in
             var replica = ReplicaReport(finding, label: labels[finding.node] ?? "")
             if case .suspect = finding.state {} else { replica.reason = "the holder did not answer" }
