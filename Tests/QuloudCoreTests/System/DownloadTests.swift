@@ -49,11 +49,14 @@ extension SystemTests {
             try await World.with(holders: 1) { world, holders in
                 let owner = try world.owner { $0.quorum = 1 }
                 let snapshot = try await owner.backUpFilms()
+                owner.context.destinations.memberName.set { _ in "attic" }
                 holders[0].freeze()
                 let start = world.time.uptime
                 #expect(try await owner.restore(snapshot) != owner.original)
                 #expect(world.time.uptime - start < .seconds(180))
-                #expect(owner.complaints.count == 4 && owner.complaints.allSatisfy { $0.contains(holders[0].id.short) })
+                #expect(
+                    owner.complaints.count == 4
+                        && owner.complaints.allSatisfy { $0.contains("(attic does not respond)") })
                 holders[0].cheat.withLock { $0 = nil }
                 #expect(try await owner.restore(snapshot) == owner.original)
             }

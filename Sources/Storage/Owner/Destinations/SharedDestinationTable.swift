@@ -8,6 +8,8 @@ package final class SharedDestinationTable: Sendable {
     private let time: any TimeSource
     /// Fulfilled once this process has asked its holders whether they are there.
     package let firstCheck = Promise<Void>()
+    /// Gives a member's name. The owner itself knows only ids and labels.
+    package let memberName = Latest<@Sendable (NodeID) -> String?>({ _ in nil })
 
     package init(_ time: any TimeSource) { self.time = time }
 

@@ -59,6 +59,7 @@ package struct OwnerService: Sendable {
         startedAt = context.time.uptime
         redundancy = RedundancyWatch(context.settings, sets.all)
         context.destinations.update { $0.reconnectsUntil = context.time.uptime + plan.reconnectTime }
+        context.destinations.memberName.set { friends.name(of: $0) }
         self.extensions = extensions
         browser = SnapshotBrowser(context)
         self.board = board ?? WorkBoard(context.time)

@@ -11,6 +11,12 @@ extension OwnerContext {
         }
     }
 
+    /// What the user calls a destination.
+    func name(of node: NodeID) -> String {
+        if isStranger(node) { return Strangers.namePrefix + node.short }
+        return stores[node]?.store.name ?? destinations.memberName.value(node) ?? "node \(node.short)"
+    }
+
     /// Gives the catalog the routine checks that it does not have yet.
     func saveChecks() async throws(CatalogError) {
         let unsaved = destinations.update { $0.takeUnsaved() }

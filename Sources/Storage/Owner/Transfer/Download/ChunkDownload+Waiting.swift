@@ -114,6 +114,7 @@ extension ChunkDownload {
     /// Asks again, until their deadlines, the destinations that could not read it and the stores that are being opened.
     private mutating func askBusy() async throws -> Value? {
         let start = context.time.uptime
+        var hasWaited = false
         while true {
             let now = context.time.uptime
             let opening = closed.filter { destinations[$0].state == .busy || context.stores[$0]?.attached != nil }
@@ -122,7 +123,12 @@ extension ChunkDownload {
                 guard record.mayRead, now - start < record.kind.busyDeadline else { return nil }
                 return record.busyPause(at: now).map { (node, $0) }
             }
-            guard let pause = pauses.map(\.pause).min() else { return nil }
+            guard let pause = pauses.map(\.pause).min() else {
+                // After a wait in vain, peers are asked what is wrong with their stores. The download fails either way.
+                if hasWaited, !busy.isEmpty { _ = try? await StoreCheck(context).run(busy) }
+                return nil
+            }
+            hasWaited = true
             try await context.time.sleep(for: pause)
             for (node, _) in pauses {
                 if let value = try await ask(node, within: DownloadWait.first) { return value }
@@ -140,7 +146,8 @@ extension ChunkDownload {
         guard isSuspectedSlow(node) else {
             return destinations[node].downloadWait.slowness == .ruledOut ? nil : try await ask(node, within: usual)
         }
-        let text = "waiting for node \(node.short), which is slow or frozen; no other holder has returned the data"
+        let text =
+            "waiting for \(context.name(of: node)), which is slow or frozen; no other holder has returned the data"
         context.broker.tell(Note(.holderSlow, text))
         while context.time.uptime < destinations[node].downloadWait.backlogEnd + DownloadWait.first,
             await Greeting(context).isUnresponsive(node)

@@ -19,7 +19,7 @@ struct ChunkDownload<Value: Sendable> {
     /// The destinations that may have it, best first.
     private(set) var known: [NodeID] = []
     /// Why each destination that was asked did not return it.
-    private var failures: [NodeID: String] = [:]
+    private var failures: [NodeID: any Error] = [:]
     /// Destinations that answered, and did not return it.
     private(set) var refusing: Set<NodeID> = []
     /// Those of them that could not read it just now.
@@ -120,7 +120,7 @@ struct ChunkDownload<Value: Sendable> {
             return value
         } catch {
             try Task.checkCancellation()
-            failures[node] = Self.describe(error)
+            failures[node] = error
             if let error = error as? FabricError, error.isOfBroker {
                 if await context.client.reachesOthersWithoutBroker() {
                     isIncomplete = true
@@ -191,15 +191,7 @@ struct ChunkDownload<Value: Sendable> {
         let absent = context.stores.all.filter { $0.attached == nil }
         let silent = known.filter { failures[$0] == nil && mayHaveIt($0) }
         let nodes = Set(failures.keys).union(silent).subtracting(absent.map(\.id)).sorted()
-        let attempts = nodes.map { node in
-            let (record, failure) = (destinations[node], failures[node] ?? "does not respond")
-            guard let store = context.stores[node]?.store else {
-                let fault = busy.contains(node) ? record.reportedStore.fault.map { " (\($0.text))" } : nil
-                return "\(node.short): \(failure)\(fault ?? "")"
-            }
-            // A store that is at fault says why; its holder only says that it cannot read.
-            return "\(store.name): \((record.answersPromptly ? nil : record.cause?.message) ?? failure)"
-        }
+        let attempts = nodes.map(reason)
         let hints = (nodes + absent.map(\.id)).map { destinations[$0] }.filter { !$0.answersPromptly }.compactMap(
             \.cause?.hint)
         var seen: Set<String> = []
@@ -209,14 +201,28 @@ struct ChunkDownload<Value: Sendable> {
             metDamage: metDamage || pieces?.metDamage == true, hint: hints.first)
     }
 
-    private static func describe(_ error: any Error) -> String {
+    /// Why a destination did not return the chunk.
+    private func reason(of node: NodeID) -> String {
+        let (name, record) = (context.name(of: node), destinations[node])
+        // A store that is at fault says why; its holder only says that it cannot read.
+        if !isPeer(node), !record.answersPromptly, let cause = record.cause { return "\(name): \(cause.message)" }
+        guard let error = failures[node] else {
+            return "\(name) \(record.state == .away ? "is offline" : "does not respond")"
+        }
         switch error {
-        case RetrievalError.wrongBytes: "sent corrupt data"
-        case RetrievalError.notHeld: "does not have it"
-        case RetrievalError.damaged: "reports that its replica is damaged"
-        case RetrievalError.busy: "could not read it"
-        case let error as FabricError: error.description
-        default: Failure(explaining: error).message
+        case RetrievalError.wrongBytes: return "\(name) sent corrupt data"
+        case RetrievalError.notHeld: return "\(name) does not have it"
+        case RetrievalError.damaged: return "\(name) reports that its replica is damaged"
+        case RetrievalError.busy:
+            guard record.isStoreUnusable, let fault = record.reportedStore.fault else {
+                return "\(name) could not read it"
+            }
+            return "\(name) could not read it, and its store is unusable: \(fault.text)"
+        case let error as FabricError where error.kind == .timeout: return "\(name) does not respond"
+        // A stranger may also be out of reach because the broker keeps this node away from it.
+        case let error as FabricError where error.kind == .nobody && record.kind == .member: return "\(name) is offline"
+        case let error as FabricError: return "\(name): \(error.description)"
+        default: return "\(name): \(Failure(explaining: error).message)"
         }
     }
 }
