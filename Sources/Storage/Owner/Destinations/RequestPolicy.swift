@@ -38,14 +38,10 @@ package struct RequestPolicy: Sendable {
     }
 }
 
-/// A request that could not be made, because the broker is away and the holder has no link. It says nothing about the
-/// holder.
-struct OutOfReach: Error {}
-
 extension Error {
     /// Whether a request failed only because its holder could not be asked, so that work can go on with the others. Not
     /// so if the broker was waited for in vain: then no holder had a link, and the work fails.
-    package var isOutOfReach: Bool { self is OutOfReach || (self as? FabricError)?.leavesOthers == true }
+    package var isOutOfReach: Bool { (self as? FabricError)?.leavesOthers == true }
 }
 
 /// What `request` returns; nil if its holder is out of reach.

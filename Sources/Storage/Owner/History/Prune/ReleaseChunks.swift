@@ -119,13 +119,8 @@ package struct ReleaseChunks: Sendable {
     func ask(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> [ChunkID: StandingAnswer]? {
         let needed = try await needed(among: chunks.map(\.id), at: node)
         let surplus = chunks.filter { !needed.contains($0.id) }
-        do {
-            let answers = try await NodeRequests(context).release(surplus, at: node)
-            return Dictionary(zip(surplus.map(\.id), answers), uniquingKeysWith: { $1 })
-        } catch let error as FabricError where !error.isOfBroker {
-            try Task.checkCancellation()
-            return nil
-        }
+        let answers = try await unlessHolderFails { try await NodeRequests(context).release(surplus, at: node) }
+        return answers.map { Dictionary(zip(surplus.map(\.id), $0), uniquingKeysWith: { $1 }) }
     }
 
     private func needed(among chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID> {
