@@ -4,11 +4,12 @@ import QuloudCore
 struct StoreWriteFailure: ExplainedError, Sendable, Equatable {
     let name: String
     let reason: String
+    let hint: String?
 
     var failure: Failure {
         Failure(
             .partly, "cannot write to store \(name): \(reason)",
-            hint: "check it; the node keeps trying, and `quloud repair` tries now")
+            hint: hint ?? "check it; the node keeps trying, and `quloud repair` tries now")
     }
 }
 

@@ -3,24 +3,23 @@ import QuloudCrypto
 
 package enum BackupError: Error, Sendable, Equatable {
     /// No holder took some chunk at all: nothing is recorded as a snapshot.
-    /// `silent` are the holders that were asked for it, with their labels.
-    case unplaced(chunks: Int, silent: [NodeID: String] = [:])
+    /// `causes` has one for each holder that was asked.
+    case unplaced(chunks: Int, causes: [Failure])
     /// A pattern leaves out what was named.
     case excluded(SystemPath, by: [UInt8])
     /// What was named is this node's own data, or in it.
     case ownData(SystemPath)
 }
 
-extension BackupError: PeerError {
-    package func explain(naming name: (NodeID) -> String?) -> Failure {
+extension BackupError: ExplainedError {
+    package var failure: Failure {
         switch self {
-        case .unplaced(let chunks, let silent):
-            let who =
-                silent.isEmpty ? "" : " (no answer from \(Wording.enumeration(Self.names(of: silent, name).sorted())))"
+        case .unplaced(let chunks, let causes):
+            let why = causes.isEmpty ? "" : " (\(causes.map(\.message).joined(separator: "; ")))"
+            let check = "run `quloud doctor` to check that the holders are online and have space"
             return Failure(
-                .partly, "no holder accepted \(Wording.count(chunks, "chunk"))\(who); your snapshots are unchanged",
-                hint:
-                    "run `quloud doctor` to check that the holders are online and have space, then try again to resume")
+                .partly, "no holder accepted \(Wording.count(chunks, "chunk"))\(why); your snapshots are unchanged",
+                hint: "\(causes.compactMap(\.hint).first ?? check), then try again to resume")
         case .excluded(let path, let pattern):
             return Failure(
                 .usage,

@@ -28,13 +28,8 @@ enum StallRule {
 /// A target has confirmed nothing for too long.
 struct UploadStalled: ExplainedError, Sendable {
     let length: String
-    /// What the table knows of an own store.
-    let cause: Failure?
 
-    init(after idle: Duration, cause: Failure?) {
-        length = Wording.count(idle.components.seconds, "second")
-        self.cause = cause
-    }
+    init(after idle: Duration) { length = Wording.count(idle.components.seconds, "second") }
 
     /// For the peers. An own store's is a `StoreWriteFailure`.
     var failure: Failure {

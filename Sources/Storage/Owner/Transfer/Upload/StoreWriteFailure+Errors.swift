@@ -10,12 +10,14 @@ extension OwnerContext {
             destinations.apply(.full(full.failure), to: store.id)
             return full
         case let known as StoreWriteFailure: reason = known.reason
-        case let stall as UploadStalled: reason = stall.cause?.message ?? "it has not responded for \(stall.length)"
+        case let stall as UploadStalled: reason = "it has not responded for \(stall.length)"
         case let error as FabricError: reason = error.description
         case is NoHolders: reason = "it is no longer there"
         default: return nil
         }
-        let error = StoreWriteFailure(name: store.name, reason: reason)
+        // A store that hangs or is gone fails an upload in many ways, and the table has the real cause.
+        let cause = destinations[store.id].answersPromptly ? nil : destinations[store.id].cause
+        let error = StoreWriteFailure(name: store.name, reason: cause?.message ?? reason, hint: cause?.hint)
         destinations.apply(.writeFailed(error.failure), to: store.id)
         return error
     }

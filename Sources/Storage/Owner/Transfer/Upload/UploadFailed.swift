@@ -24,6 +24,19 @@ extension OwnStores {
 }
 
 extension OwnerContext {
+    /// Why holders confirmed nothing. They are asked, since one whose store fails does not refuse.
+    func causes(ofSilenceAt nodes: Set<NodeID>) async throws(CatalogError) -> [Failure] {
+        try await StoreCheck(self).run(nodes)
+        return nodes.sorted().map { node in
+            let name = name(of: node)
+            guard let fault = destinations[node].reportedStore.fault else {
+                return Failure(.partly, "no answer from \(name)")
+            }
+            return Failure(
+                .partly, "\(name): \(fault.text)", hint: "have `quloud status` run on \(name) and follow its hint")
+        }
+    }
+
     /// The peers that are there and have no space; nil if there are none.
     package func fullPeers() async throws(CatalogError) -> DestinationsFull? {
         let nodes = destinations.nodes { $0.kind.isPeer && $0.state == .full && $0.freeBytes != nil }

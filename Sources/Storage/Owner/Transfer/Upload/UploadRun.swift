@@ -186,11 +186,8 @@ final class UploadRun: Sendable {
     /// Throws `BackupError.unplaced` if no target took some chunk.
     func requireAll() async throws {
         guard ledger.failed > 0 else { return }
-        var silent: [NodeID: String] = [:]
-        for placer in placers where placer.target.isPeers {
-            for node in await placer.silent { silent[node] = context.destinations[node].label }
-        }
-        throw BackupError.unplaced(chunks: ledger.failed, silent: silent)
+        let silent = await placers.first(where: \.target.isPeers)?.silent ?? []
+        throw BackupError.unplaced(chunks: ledger.failed, causes: try await context.causes(ofSilenceAt: silent))
     }
 
     /// Adds to the error that ended a run why the other destinations could not keep it going.
@@ -237,7 +234,7 @@ final class UploadRun: Sendable {
             if placer.target.isPeers, context.broker.isAway {
                 throw FabricError(.unreachable, "the broker is unreachable")
             }
-            throw UploadStalled(after: wait.idle, cause: placer.target.store?.status.reachability.cause)
+            throw UploadStalled(after: wait.idle)
         }
     }
 
