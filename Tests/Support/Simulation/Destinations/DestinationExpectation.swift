@@ -44,7 +44,7 @@ struct DestinationExpectation: Sendable {
 
     private init(of trouble: DestinationTrouble, at route: DestinationCase.Route) {
         switch trouble {
-        case .state(let state): self = route.isStore ? Self.ofStore(state, route) : Self.ofPeer(state)
+        case .state(let state): self = route.isStore ? Self.ofStore(state, route) : Self.ofPeer(state, route)
         case .hungVolume: self.init(.all, cause: Self.silence + ["offline", "unusable"])
         // Each key file stands in for the other.
         case .crawling, .slow, .unreadable(.key), .unreadable(.keyCopy): self.init(.none)
@@ -70,14 +70,15 @@ struct DestinationExpectation: Sendable {
     }
 
     /// From outside, a frozen process looks like one that is switched off.
-    private static func ofPeer(_ state: DestinationState) -> Self {
+    private static func ofPeer(_ state: DestinationState, _ route: DestinationCase.Route) -> Self {
         switch state {
         case .ready, .busy: Self(.none)
         case .away, .unresponsive: Self(.all, cause: silence + ["offline"], remedy: ["switched on", "online"])
         case .full: Self(.writes, cause: ["full"], remedy: ["space", "disk", "add"], untrue: absence)
         case .readOnly: Self(.writes, cause: ["read-only"], remedy: ["quloud status"], untrue: absence)
         case .emptied: Self(.all, cause: ["unusable"], remedy: ["quloud status"], untrue: absence)
-        case .refused: Self(.all, cause: ["refus", "reject", "denied"])
+        case .refused where route == .stranger: Self(.all, cause: ["refus", "reject"])
+        case .refused: Self(.all, cause: ["protocol"], remedy: ["upgrade"])
         }
     }
 

@@ -76,9 +76,12 @@ final class DestinationNetwork: Sendable {
         return (context, Attachment(connections: connections, machine: machine))
     }
 
-    func startHolder(_ peer: TestDestination, on machine: LinkMachine?) -> (Task<Void, Never>, Attachment) {
+    func startHolder(_ peer: TestDestination, as profile: NodeProfile, on machine: LinkMachine?) -> (
+        Task<Void, Never>, Attachment
+    ) {
         let connection = (peer.route == .stranger ? openAccount : stage.fabric).holder(peer.id)
         var settings = HolderSettings()
+        settings.profile = profile
         (settings.reserveFreeBytes, settings.isForStrangers) = (0, peer.route == .stranger)
         var fabric: any HolderFabric = connection
         if let peers = machine?.start(over: connection, clock: stage.clock) {

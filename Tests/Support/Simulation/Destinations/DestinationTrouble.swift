@@ -51,8 +51,6 @@ enum DestinationTrouble: Equatable, Sendable {
 
     func impossibility(at route: DestinationCase.Route) -> String? {
         switch self {
-        case .state(.refused) where route == .relayedMember:
-            "the broker admits or refuses an owner for all members at once; `--members` covers that"
         case .state, .crawling, .unreadable(.pack), .slow(.head): nil
         case .hungVolume: route.isStore ? "a store has no process of its own, so this is `unresponsive`" : nil
         case .unreadable: route.isStore ? nil : "a peer reads only packs for an owner; its index has the rest"

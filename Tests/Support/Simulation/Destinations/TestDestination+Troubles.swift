@@ -42,7 +42,7 @@ extension TestDestination {
         case .full: fill()
         case .readOnly: makeReadOnly()
         case .emptied: empty()
-        case .refused: refuse(owner)
+        case .refused: refuse()
         }
     }
 
@@ -138,7 +138,7 @@ extension TestDestination {
         }
     }
 
-    private func refuse(_ owner: NodeID) -> Remedy {
+    private func refuse() -> Remedy {
         switch route {
         case .bucket: return strike { $0 == .openIndex ? nil : .fail(Self.forbidden) }
         case .disk: return strike { $0 == .openIndex ? nil : .fail(Self.denied) }
@@ -150,12 +150,12 @@ extension TestDestination {
                 network.openAccount.setReachable(true)
             }
         case .linkedMember, .relayedMember:
-            // It follows a roster without the owner, at another broker.
-            machine?.links?.setMembers(network.links.roster.filter { $0.key != owner })
-            attachment?.connections.first?.setCut(true)
+            // It was upgraded to a protocol that the owner does not speak, apart from the greeting.
+            start(as: NodeProfile(version: "9.0.0", protocols: 7...9, features: []))
+            network.intercept { [id] in $0.sender == id && $0.kind != .answer(.hello) ? .drop : .pass }
             return {
-                self.machine?.links?.setMembers(self.network.links.roster)
-                self.attachment?.connections.first?.setCut(false)
+                self.network.intercept { _ in .pass }
+                self.start()
             }
         }
     }

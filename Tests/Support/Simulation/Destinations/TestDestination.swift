@@ -41,10 +41,10 @@ final class TestDestination: Sendable {
     }
 
     /// Starts a peer's process, in the place of the one before.
-    func start() {
+    func start(as profile: NodeProfile = .own) {
         guard !route.isStore else { return }
         stop()
-        process.set(network.startHolder(self, on: machine))
+        process.set(network.startHolder(self, as: profile, on: profile == .own ? machine : nil))
     }
 
     func stop() {
