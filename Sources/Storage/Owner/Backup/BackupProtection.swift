@@ -84,7 +84,7 @@ struct BackupProtection: Sendable {
                     Note(
                         .placingBehind,
                         "some data from earlier backups still has too few replicas: "
-                            + Failure(explaining: error).message
+                            + context.explain(error).message
                     )))
         }
     }

@@ -26,13 +26,16 @@ package enum HistoryError: Error, Sendable, Equatable {
 package actor HistoryGuard {
     private let context: OwnerContext
     private let survey: HeadSurvey
+    private let storePatience: Duration?
     private var hasAsked = false
     /// Read before anybody is asked, so that a head which is put meanwhile makes no answer look old.
     private var acknowledged: [NodeID: UInt64]?
     /// A holder has lost a head that it had acknowledged, and some of its copies are suspect now.
     package private(set) var hasFoundReverted = false
 
-    package init(_ context: OwnerContext) {
+    /// - Parameter storePatience: how long own stores are waited for; until their deadlines if not given.
+    package init(_ context: OwnerContext, storePatience: Duration? = nil) {
+        self.storePatience = storePatience
         self.context = context
         survey = HeadSurvey(context)
     }
@@ -43,7 +46,11 @@ package actor HistoryGuard {
         let known = try await context.holdingNodes()
         if acknowledged == nil { acknowledged = try await context.catalog.acknowledgedHeads() }
         do {
-            try await survey.askStores()
+            if let storePatience {
+                try await context.time.limit(storePatience) { [survey] in try await survey.askStores() }
+            } else {
+                try await survey.askStores()
+            }
             if hasAsked {
                 try await survey.ask(known)
             } else {

@@ -41,7 +41,8 @@ package struct Heal: Sendable {
     package init(_ context: OwnerContext, tree: any SourceTree, turn: Turn = .unshared, observer: @escaping Observer) {
         slices = Slices(context, turn: turn)
         self.context = context
-        history = HistoryGuard(context)
+        // A hung disk must not keep the peers from their replicas.
+        history = HistoryGuard(context, storePatience: StallRule.patience)
         supply = ChunkSupply(context, tree: tree, observer: observer)
         self.tree = tree
         self.turn = turn

@@ -16,7 +16,7 @@ extension OwnerService {
     private func run(
         _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
     ) async throws -> BackupReport {
-        try await sets.running(set, at: { context.time.now }) {
+        try await sets.running(set, at: { context.time.now }, explain: explain) {
             var before: CommandReport?
             let start = context.time.now
             if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }

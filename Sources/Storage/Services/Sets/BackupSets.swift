@@ -59,7 +59,9 @@ package final class BackupSets: Sendable {
     }
 
     /// Never runs a set twice at once.
-    func running<Value>(_ set: BackupSet, at now: () -> Timestamp, _ work: () async throws -> Value) async throws
+    func running<Value>(
+        _ set: BackupSet, at now: () -> Timestamp, explain: (any Error) -> Failure, _ work: () async throws -> Value
+    ) async throws
         -> Value
     {
         guard begin(set) else {
@@ -79,7 +81,7 @@ package final class BackupSets: Sendable {
                 if !Task.isCancelled, !(error is CancellationError) {
                     record.failures += 1
                     record.lastFailure = moment
-                    record.problem = Failure(explaining: error).message
+                    record.problem = explain(error).message
                 }
                 records[set.name] = record
             }

@@ -24,6 +24,11 @@ extension OwnStores {
 }
 
 extension OwnerContext {
+    /// Like `Failure(explaining:)`, with the names of the members that the error is about.
+    func explain(_ error: any Error) -> Failure {
+        (error as? any PeerError)?.explain(naming: destinations.memberName.value) ?? Failure(explaining: error)
+    }
+
     /// Why holders confirmed nothing. They are asked, since one whose store fails does not refuse.
     func causes(ofSilenceAt nodes: Set<NodeID>) async throws(CatalogError) -> [Failure] {
         try await StoreCheck(self).run(nodes)
