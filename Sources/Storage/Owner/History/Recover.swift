@@ -183,7 +183,8 @@ package struct Recover: Sendable {
                 branches.append((found, list))
             } catch let error as ChunkUnavailable {
                 if !own.contains(found.record.mark) { unread.append(found) }
-                warn(found, "no holder returned the snapshot list: \(error.failure.message)")
+                let advice = error.hint.map { "; \($0)" } ?? ""
+                warn(found, "no holder returned the snapshot list: \(error.failure.message)\(advice)")
             } catch  where Self.isMalformed(error) {
                 // To go on without it would give up what a newer version backed up.
                 guard skipsMalformed else { throw RecoverError.foreign(head: found.head.sequence) }

@@ -34,6 +34,10 @@ extension StoreWorld {
         for store in stores { store.place.setPlugged(true) }
         try await backUp()
         try await runSchedule()
+        // As the hint asks: a store that has lost a pack is an alarm until it passes an audit.
+        for finding in try await status().findings where finding.name == .ownStoreDamaged {
+            _ = try await owner.perform(AuditRequest(node: finding.about))
+        }
         let status = try await status()
         // A version that only a lost pack had is gone for good.
         if status.owner?.chunksWithoutReplica ?? 0 > 0 { return }

@@ -32,6 +32,7 @@ extension AuditReport {
         lines += silent.map { $0.text(grace: graceSeconds) }
         lines += (postponed ?? []).map {
             "\(who($0.node, $0.name, $0.label)) could not read \(HumanText.count($0.replicas, "replica")) just now"
+                + ($0.problem.map { ": \(SafeText.line($0))" } ?? "")
         }
         lines += unaskedHolders.map(\.text) + storeLines
         return lines.joined(separator: "\n") + "\n" + findings

@@ -121,7 +121,7 @@ package struct AuditReport: Codable, Sendable, Equatable {
     /// Stores that stopped answering during the audit; nil if there are none.
     package var unansweredStores: [String]?
     /// Holders and stores that answered, but could not read some replicas; nil if there are none.
-    package var postponed: [UnaskedNodeReport]?
+    package var postponed: [PostponedNodeReport]?
 }
 
 package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {
@@ -129,6 +129,16 @@ package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {
     package var label: String
     /// The holder's copies that this audit would have checked.
     package var replicas: Int
+    package var name: String?
+}
+
+package struct PostponedNodeReport: Codable, Sendable, Equatable, NamedNode {
+    package var node: String
+    package var label: String
+    /// The replicas that it could not read.
+    package var replicas: Int
+    /// What is wrong with it, if that is known.
+    package var problem: String?
     package var name: String?
 }
 
@@ -174,7 +184,11 @@ extension AuditReport {
         suspect = suspect.map(name)
         silent = name(silent)
         unasked = unasked.map(name)
-        postponed = postponed.map(name)
+        postponed = postponed.map(name)?.map { row in
+            var row = row
+            row.problem = NodeID(hex: row.node).flatMap { context.destinations[$0].cause?.message }
+            return row
+        }
     }
 
     fileprivate init(
@@ -196,7 +210,7 @@ extension AuditReport {
             UnaskedNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", replicas: $0.value)
         }
         let unread = result.postponed.sorted { $0.key < $1.key }.map {
-            UnaskedNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", replicas: $0.value)
+            PostponedNodeReport(node: $0.key.description, label: labels[$0.key] ?? "", replicas: $0.value)
         }
         postponed = unread.isEmpty ? nil : unread
         suspect = result.suspect.map { finding in
