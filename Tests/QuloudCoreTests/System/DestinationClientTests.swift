@@ -98,6 +98,27 @@ import Testing
         #expect(bench.state == .ready)
     }
 
+    @Test func strangersAreNotOfflineWhileTheHostRefusesThisNode() async throws {
+        let isRefused = Latest(true)
+        let bench = try Bench { settings, time in
+            settings.strangers = Strangers(
+                time: time, account: BrokerChannel(in: ConnectionSlot(absence: FabricError(.unreachable, "away"))),
+                isMember: { _ in false },
+                askHost: { () throws(FabricError) in
+                    if isRefused.value { throw FabricError(.denied, "it was expelled") }
+                    return [Self.node]
+                })
+        }
+        defer { bench.fabric.close() }
+        await bench.ask(.renew, timeout: 30)
+        bench.context.destinations.apply(.missedCheck, to: Self.node)
+        #expect(bench.state == .refused)
+        #expect(bench.context.destinations[Self.node].cause?.message.hasSuffix("it was expelled") == true)
+        isRefused.set(false)
+        await bench.ask(.renew, timeout: 30)
+        #expect(bench.state == .away)
+    }
+
     @Test func aChunkIsUploadedOnceUnlessTheBrokerLosesIt() async throws {
         let bench = try Bench()
         defer { bench.fabric.close() }

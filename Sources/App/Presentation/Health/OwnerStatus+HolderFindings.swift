@@ -75,6 +75,13 @@ extension OwnerStatus {
 
     private func silence(_ holder: Holder, _ name: String, isTooMany: Bool, _ time: TimeText) -> Finding? {
         guard let silent = holder.silentSeconds, holder.store != .unusable else { return nil }
+        if let known = holder.destination, known.state == .refused, let cause = known.cause {
+            return Finding(
+                .attention, .holderSilent, of: name, "\(name) cannot be reached, because \(SafeText.line(cause))",
+                hint:
+                    "ask the host's administrator to let this node in; otherwise the replicas there will be replaced after "
+                    + HumanText.duration(Duration(reported: graceSeconds)))
+        }
         let isCutOff =
             recoverability.map { $0.unavailableBytes != nil || $0.items.contains { !$0.isRestorable } } ?? true
         return Finding(

@@ -13,15 +13,16 @@ extension DestinationClient {
         let refusal = FabricError(.nobody, "node \(node.short) is a stranger")
         guard let account = strangers.account else {
             guard kind.isForStrangers else { throw refusal }
-            try await strangers.refresh(ifOlderThan: .seconds(600))
+            try await refresh(strangers, ifOlderThan: .seconds(600), for: node)
             do { return try await request(members) } catch {
                 // Only a new login tells a broker that is away from one that has locked this node out.
-                if error.isOfBroker { try await strangers.refresh(ifOlderThan: .seconds(5)) }
+                if error.isOfBroker { try await refresh(strangers, ifOlderThan: .seconds(5)) }
                 throw error
             }
         }
         if strangers.contains(node) {
-            await strangers.attempt { () throws(FabricError) in try await strangers.refresh(ifOlderThan: .seconds(600))
+            await strangers.attempt { () throws(FabricError) in
+                try await refresh(strangers, ifOlderThan: .seconds(600), for: node)
             }
         }
         guard strangers.isListed(node) else { return try await request(members) }
@@ -40,14 +41,30 @@ extension DestinationClient {
     {
         guard let strangers = settings.strangers else { return try await ask(network.broker) }
         guard let account = strangers.account else {
-            try await strangers.refresh(ifOlderThan: .seconds(2))
+            try await refresh(strangers, ifOlderThan: .seconds(2))
             return try await ask(network.broker)
         }
         try await ask(network.broker)
         guard wantsMore(), !Task.isCancelled else { return }
         await strangers.attempt { () throws(FabricError) in
-            try await strangers.refresh(ifOlderThan: .seconds(2))
+            try await refresh(strangers, ifOlderThan: .seconds(2))
             try await ask(account)
+        }
+    }
+
+    /// While the host refuses this node, that is the state of its strangers, who may well be online.
+    private func refresh(_ strangers: Strangers, ifOlderThan age: Duration, for node: NodeID? = nil)
+        async throws(FabricError)
+    {
+        let table = network.table
+        do throws(FabricError) {
+            guard try await strangers.refresh(ifOlderThan: age) else { return }
+            table.apply(.closed, to: table.nodes { $0.kind.isPeer && $0.reachability.value == .refused })
+        } catch {
+            guard error.kind == .denied else { throw error }
+            let cause = Failure(.fabricUnreachable, "the host of the open network refuses this node: \(error)")
+            table.apply(.refused(cause), to: strangers.listed.union(node.map { [$0] } ?? []))
+            throw error
         }
     }
 }

@@ -57,7 +57,9 @@ extension DestinationRecord {
             noteAnswer(at: time)
         case .missedCheck:
             missedAt = now
-            if kind.isPeer, reachability.value != .absent { reachability.set(.unresponsive, at: time) }
+            if kind.isPeer, ![.absent, .refused].contains(reachability.value) {
+                reachability.set(.unresponsive, at: time)
+            }
         case .vanished: hasVanished = true
         case .excused(let end): excusedUntil = end
         case .swept: wasSwept = true
@@ -91,7 +93,7 @@ extension DestinationRecord {
     }
 
     private mutating func noteSilence(_ error: FabricError, counts: Bool, at time: DestinationTime) {
-        guard isInUse, error.isSilence else { return }
+        guard isInUse, error.isSilence, reachability.value != .refused else { return }
         let cause = Failure(.failed, error.description)
         if error.kind == .nobody {
             // Only a look at its place tells why an own store is gone.

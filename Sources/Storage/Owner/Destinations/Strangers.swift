@@ -44,6 +44,8 @@ package final class Strangers: Sendable {
     /// The host has let it in, so its id has cost a proof of work.
     func isListed(_ node: NodeID) -> Bool { contains(node) && state.withLock { $0.listed.contains(node) } }
 
+    var listed: Set<NodeID> { state.withLock(\.listed).filter(contains) }
+
     /// - Parameter answer: to a broadcast among the members.
     func noteNeighbour(announcing answer: [UInt8]) {
         guard account != nil, var reader = try? WireReader(answer, expecting: .announce) else { return }
@@ -52,16 +54,17 @@ package final class Strangers: Sendable {
     }
 
     /// An earlier list serves while the host does not answer.
-    func refresh(ifOlderThan age: Duration) async throws(FabricError) {
+    /// - Returns: whether the host has sent a new one.
+    @discardableResult
+    func refresh(ifOlderThan age: Duration) async throws(FabricError) -> Bool {
         let last = state.withLock { $0.listedAt }
-        if let last, time.uptime - last < age { return }
-        do {
-            let listed = Set(try await askHost())
-            state.withLock { $0.listed = listed }
-        } catch {
+        if let last, time.uptime - last < age { return false }
+        var listed: Set<NodeID>?
+        do { listed = Set(try await askHost()) } catch {
             guard last != nil, error.kind != .denied else { throw error }
         }
-        state.withLock { $0.listedAt = time.uptime }
+        state.withLock { ($0.listed, $0.listedAt) = (listed ?? $0.listed, time.uptime) }
+        return listed != nil
     }
 
     /// For work in the strangers' account. Reports a failure once, and returns nil for it.
