@@ -3,16 +3,21 @@ import QuloudSystem
 
 /// Runs the conformance table, or a part of it, and prints every case that fails.
 enum DestinationsReport {
+    /// Less than the 18 cases of a row, and coprime to that, so a sample has every row and every column.
+    private static let sampleStep: UInt64 = 13
+
     static func run(_ arguments: [String]) -> Int32 {
         let isVerbose = arguments.contains("--verbose")
         let seed = arguments.compactMap { UInt64($0) }.first ?? 1
-        let filters = arguments.filter { $0 != "--verbose" && UInt64($0) == nil }
+        let filters = arguments.filter { !["--verbose", "--sample"].contains($0) && UInt64($0) == nil }
         let cases = DestinationCase.all.filter { cell in filters.allSatisfy { matches(cell, $0) } }
         guard !cases.isEmpty, Simulation.prepare() else {
             StandardStream.error.write(Request.usage)
             return 2
         }
-        let possible = cases.filter { $0.impossibility == nil }
+        let step = arguments.contains("--sample") ? sampleStep : 1
+        let possible = cases.filter { $0.impossibility == nil }.enumerated()
+            .filter { UInt64($0.offset) % step == seed % step }.map(\.element)
         var commands: Set<String> = []
         var failed = 0
         for cell in possible {

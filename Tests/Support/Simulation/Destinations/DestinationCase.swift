@@ -69,7 +69,7 @@ package struct DestinationCase: Sendable {
 /// How long an owner may have to wait, in simulated time.
 enum DestinationDeadline {
     /// Until a backup or a repair has written to the healthy destination.
-    static let healthyWrite: Duration = .seconds(60)
+    static let healthyWrite: Duration = .seconds(45)
     /// For an operation beside a healthy destination, from its last progress.
     static let besideHealthy: Duration = .seconds(300)
     /// For an operation that has nowhere else to go, from its last progress.
