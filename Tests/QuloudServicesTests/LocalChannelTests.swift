@@ -83,21 +83,4 @@ import Testing
         #expect(outcome.error?.kind == .failed && outcome.seconds <= 2)
         bench.release.fulfil(.success(()))
     }
-
-    @Test func anUploadEndsWhenTheStoreTakesNothing() async throws {
-        let bench = Bench()
-        let (channel, mailbox) = (bench.channel, MailboxID.numbered(1))
-        channel.open(mailbox, limits: [])
-        // An upload that has nothing to store waits for nothing.
-        #expect(try await channel.receipts(in: mailbox, limit: 1, wait: .seconds(1000)).isEmpty)
-        let ticket = Ticket(address: .node(.numbered(1)), chunk: .numbered(1), request: [1])
-        _ = try await channel.offer([Offer(ticket, chunks: [Offer.Chunk(.numbered(1), sealed: [1])])], in: mailbox)
-        #expect(try await channel.receipts(in: mailbox, limit: 1, wait: .seconds(100)).isEmpty)
-        bench.progress.set(bench.time.uptime)
-        #expect(try await channel.receipts(in: mailbox, limit: 1, wait: .seconds(100)).isEmpty)
-        let error = await #expect(throws: FabricError.self) {
-            try await channel.receipts(in: mailbox, limit: 1, wait: .seconds(100))
-        }
-        #expect(error?.kind == .timeout)
-    }
 }

@@ -75,7 +75,9 @@ extension OwnerStatus {
 
     private func silence(_ holder: Holder, _ name: String, isTooMany: Bool, _ time: TimeText) -> Finding? {
         guard let silent = holder.silentSeconds, holder.store != .unusable else { return nil }
-        if let known = holder.destination, known.state == .refused, let cause = known.cause {
+        if name.hasPrefix(Strangers.namePrefix), let known = holder.destination, known.state == .refused,
+            let cause = known.cause
+        {
             return Finding(
                 .attention, .holderSilent, of: name, "\(name) cannot be reached, because \(SafeText.line(cause))",
                 hint:

@@ -88,10 +88,9 @@ package struct OwnerSettings: Sendable {
     package func isThisSite(_ label: String) -> Bool { !site.isEmpty && label == site }
 
     /// A store says at once when it fails, so one that is merely slow is waited for.
-    func forStore(_ store: OwnStore) -> OwnerSettings {
+    var forStore: OwnerSettings {
         var settings = self
         (settings.quorum, settings.pieces, settings.guardFor) = (1, nil, .zero)
-        if !store.site.isBucket { settings.up = nil }
         settings.placement.askOthersAfter = .seconds(600)
         settings.placement.openCallAfter = .seconds(86_400)
         settings.placement.giveUpAfter = .seconds(1800)
@@ -102,7 +101,7 @@ package struct OwnerSettings: Sendable {
     var forExport: OwnerSettings {
         var settings = self
         if copies > quorum { (settings.usualQuorum, settings.quorum) = (usualQuorum ?? quorum, copies) }
-        (settings.pieces, settings.up) = (nil, nil)
+        settings.pieces = nil
         return settings
     }
 }

@@ -1,12 +1,12 @@
 import QuloudCore
 import QuloudHolder
-import Synchronization
 
 /// Reaches a holder in the owner's own process: that of an own store, or of an export's disk.
 ///
 /// A system call that hangs cannot be cancelled, so the holder answers in a task of its own, which is left behind when
 /// time is up. Time counts from the store's last progress: a long proof on a slow disk is no hang. While a task that was
 /// left behind has not returned and the store has not advanced, requests fail at once, so that they do not pile up.
+/// An upload only waits for receipts, and `StallRule` ends that wait.
 package final class LocalChannel: HolderChannel {
     private let node: NodeID
     private let queues: LocalQueues
@@ -15,10 +15,8 @@ package final class LocalChannel: HolderChannel {
     private let obstacle: @Sendable () -> FabricError?
     /// The least that a request waits for progress. The medium's own deadline comes first, since it knows the cause.
     private let answerPatience: Duration
-    /// The same for an upload. One object may take a bucket many minutes on a slow line.
-    private let writePatience: Duration
-    /// The requests that were left behind, and since when.
-    private let abandoned = Mutex((count: 0, since: Duration.zero))
+    /// The first request that was left behind since the store last advanced, and since when it has been stuck.
+    private let abandoned = Latest<(answer: Promise<[UInt8]?>, since: Duration)?>(nil)
 
     /// Other requests may advance for ever while one is stuck.
     private static let answerTimeMax: Duration = .seconds(3600)
@@ -39,7 +37,6 @@ package final class LocalChannel: HolderChannel {
         self.lastProgress = lastProgress
         self.obstacle = obstacle
         answerPatience = isBucket ? MediumDeadline.unresponsive * 2 : MediumDeadline.unresponsive + .seconds(5)
-        writePatience = .seconds(isBucket ? 1800 : 120)
     }
 
     package convenience init(
@@ -82,12 +79,8 @@ package final class LocalChannel: HolderChannel {
 
     package func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async throws(FabricError) -> [[UInt8]] {
         let receipts = await queues.receipts(in: mailbox, limit: limit, wait: wait)
-        guard receipts.isEmpty else { return receipts }
-        if let failure = queues.failure(of: mailbox) ?? obstacle() { throw failure }
-        guard let filledAt = queues.filledAt(mailbox) else { return [] }
-        let since = max(filledAt, lastProgress())
-        guard time.uptime - since < writePatience else { throw hang(since: since) }
-        return []
+        if receipts.isEmpty, let failure = queues.failure(of: mailbox) ?? obstacle() { throw failure }
+        return receipts
     }
 
     package func withdraw(_ chunks: [ChunkID], in mailbox: MailboxID) { queues.withdraw(chunks, in: mailbox) }
@@ -103,7 +96,7 @@ package final class LocalChannel: HolderChannel {
             let since = max(start, lastProgress())
             let left = min(since + patience, start + max(patience, Self.answerTimeMax)) - time.uptime
             guard left > .zero else {
-                abandon(work, stuckSince: since)
+                if stuckSince == nil { abandoned.set((answered, since)) }
                 throw hang(since: since)
             }
             do {
@@ -112,21 +105,15 @@ package final class LocalChannel: HolderChannel {
         }
     }
 
-    private func abandon(_ work: Task<Void, Never>, stuckSince since: Duration) {
-        let progress = lastProgress()
-        abandoned.withLock { known in
-            if known.count == 0 || progress > known.since { known.since = since }
-            known.count += 1
+    private var stuckSince: Duration? {
+        guard let (answer, since) = abandoned.value, case .none = answer.current, lastProgress() <= since else {
+            return nil
         }
-        Task { [self] in
-            await work.value
-            abandoned.withLock { $0.count -= 1 }
-        }
+        return since
     }
 
     private func requireProgress() throws(FabricError) {
-        let (count, since) = abandoned.withLock { $0 }
-        if count > 0, lastProgress() <= since, time.uptime - since >= answerPatience { throw hang(since: since) }
+        if let since = stuckSince, time.uptime - since >= answerPatience { throw hang(since: since) }
     }
 
     private func hang(since: Duration) -> FabricError {

@@ -9,8 +9,6 @@ package final class LocalQueues: HolderFabric {
         var chunks: [ChunkID: [UInt8]] = [:]
         let receipts = WorkQueue<Delivery>()
         var failure: FabricError?
-        /// When it last began to have chunks.
-        var filledAt = Duration.zero
     }
     private let mailboxes = Mutex<[MailboxID: Mailbox]>([:])
     private let requests = WorkQueue<Delivery>()
@@ -33,7 +31,6 @@ package final class LocalQueues: HolderFabric {
         }
         for limit in limits { try await limit.pass(size) }
         mailboxes.withLock { all in
-            if all[mailbox]?.chunks.isEmpty == true { all[mailbox]?.filledAt = time.uptime }
             for chunk in offer.chunks { all[mailbox]?.chunks[chunk.id] = chunk.sealed }
         }
         let ticket = offer.ticket
@@ -51,11 +48,6 @@ package final class LocalQueues: HolderFabric {
     func receipts(in mailbox: MailboxID, limit: Int, wait: Duration) async -> [[UInt8]] {
         let queue = mailboxes.withLock { $0[mailbox]?.receipts } ?? WorkQueue()
         return await take(from: queue, limit: limit, wait: wait).map(\.payload)
-    }
-
-    /// Since when chunks have waited in it without a break; nil if none waits.
-    func filledAt(_ mailbox: MailboxID) -> Duration? {
-        mailboxes.withLock { $0[mailbox]?.chunks.isEmpty == false ? $0[mailbox]?.filledAt : nil }
     }
 
     func failure(of mailbox: MailboxID) -> FabricError? { mailboxes.withLock { $0[mailbox]?.failure } }

@@ -29,7 +29,7 @@ struct UploadTarget: Sendable {
         self.store = store
         local = holder.channel
         links = nil
-        settings = context.settings.forStore(store.store)
+        settings = context.settings.forStore
         limits = store.store.site.isBucket ? [settings.up, context.limits.up].compactMap(\.self) : []
         admits = { $0 == store.id }
     }
