@@ -88,6 +88,19 @@ import Testing
         #expect(bench.holder.watch.fault == nil)
     }
 
+    @Test func anUnreadableStoreRecoversWithoutBeingAsked() async throws {
+        let bench = try TokenBench()
+        for number: UInt8 in 1...2 { try await bench.put(chunk(number)) }
+        bench.blobs.setUnreadable(true)
+        #expect(try await bench.ask(.fetch(bench.permit(for: chunk(1)))) == .copies([.busy]))
+        bench.time.advance(by: .seconds(61))
+        #expect(try await bench.holder.freeBytes() == 0)
+        #expect(bench.holder.watch.fault == .unreadable)
+        bench.blobs.setUnreadable(false)
+        bench.time.advance(by: .seconds(61))
+        #expect(try await bench.holder.freeBytes() > 0)
+    }
+
     @Test func anImportIsNotBoundByTheOwnersQuota() async throws {
         let bench = try TokenBench()
         try bench.holder.grants.set(Grant(bytes: 0), for: bench.owner.id)

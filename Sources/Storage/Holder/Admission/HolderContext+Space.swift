@@ -16,25 +16,26 @@ extension HolderContext {
 
     func space() async throws -> StoreSpace? {
         guard await index.takesChanges else {
-            noting(watch.gaveUp("the index is read-only after a failed write"))
+            watch.gaveUp("the index is read-only after a failed write")
             return nil
         }
+        try await retryReading()
         let usage = try await index.usage()
         let used = usage.storedBytes + settings.overhead(of: usage.chunks)
         do throws(BlobStoreError) {
             let disk = try await blobs.room().freeBytes
-            noting(watch.isPresent())
+            watch.isPresent()
             guard watch.problem == nil, departure.end == nil else { return nil }
             return StoreSpace(
                 capacityLeft: settings.capacityBytes - used, diskFree: disk, reserve: settings.reserveFreeBytes)
         } catch {
             switch error.kind {
-            case .absent: noting(watch.isAbsent(error))
+            case .absent where error.cause != .busy: watch.isAbsent(error)
             case .full:
                 // A bucket at its cap, which only a refused write shows.
-                noting(watch.isAbsent(error))
+                watch.isAbsent(error)
                 return StoreSpace(capacityLeft: settings.capacityBytes - used, diskFree: 0, reserve: 0)
-            case .degraded: noting(watch.gaveUp(error.description))
+            case .degraded: watch.gaveUp(error.description)
             default: throw error
             }
             return nil

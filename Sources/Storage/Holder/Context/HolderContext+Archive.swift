@@ -14,10 +14,10 @@ extension HolderContext {
     private func look(at packs: [PackID]) async throws(BlobStoreError) {
         for pack in packs {
             do { _ = try await blobs.size(of: pack) } catch {
-                if error.isArchived { noting(watch.isArchived(pack, error.description, at: time.now)) }
+                if error.isArchived { watch.isArchived(pack, error.description, at: time.now) }
                 throw error
             }
-            noting(watch.isUnarchived(pack))
+            watch.isUnarchived(pack)
         }
     }
 }

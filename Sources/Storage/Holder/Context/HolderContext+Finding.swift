@@ -49,15 +49,15 @@ extension HolderContext {
         return found
     }
 
+    func packPages(of size: Int) -> Pages<PackRecord, any Error> {
+        Pages { [index] last in try await index.packs(.after(last?.pack), limit: size) }
+    }
+
     /// Hands over all holdings, some packs at a time.
     func walk(_ body: ([Holding]) async throws -> Void) async throws {
-        var position: PackID?
-        while true {
+        for try await records in packPages(of: 16) {
             try Task.checkCancellation()
-            let packs = try await index.packs(.after(position), limit: 16).map(\.pack)
-            guard let last = packs.last else { return }
-            position = last
-            try await body(try await index.holdings(in: packs))
+            try await body(try await index.holdings(in: records.map(\.pack)))
         }
     }
 }

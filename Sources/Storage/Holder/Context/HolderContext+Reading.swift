@@ -68,9 +68,21 @@ extension HolderContext {
         }
         if found.isGone, others.count(where: \.isGone) * 8 >= others.count { watch.lostMany(at: time.now) }
         if let failure = found.failure, !others.isEmpty, others.allSatisfy({ $0.failure != nil }) {
-            noting(watch.cannotRead(failure.description))
+            watch.cannotRead(failure.description)
         }
     }
+
+    /// Owners ask nothing of a store that cannot be read, so it has to find out by itself when that is over.
+    func retryReading() async throws {
+        guard watch.fault == .unreadable, watch.mayProbe(at: time.uptime) else { return }
+        for record in try await index.packs(.after(nil), limit: Self.probed) where watch.fault == .unreadable {
+            guard let holding = try await index.holdings(in: [record.pack]).first(where: \.state.isWhole),
+                let terms = terms(of: holding)
+            else { continue }
+            _ = await read(holding, terms)
+        }
+    }
+
     /// From as many packs as possible. Their names are random, so those that follow are a fair sample.
     private func sample(besides holding: Holding) async throws -> [Holding] {
         let pack = holding.place.pack
@@ -143,7 +155,7 @@ extension HolderContext {
             }
             await mark(holding, .damaged)
         case .nothing where holding.state != .missing:
-            guard !holding.state.isWhole || mayJudgeGone(holding.place.pack) else { return .unreadable }
+            guard !holding.state.isWhole || watch.isGone(holding.place.pack) else { return .unreadable }
             await mark(holding, .missing)
         case .right, .wrong, .nothing, .unreadable: break
         }
@@ -156,7 +168,7 @@ extension HolderContext {
         do throws(BlobStoreError) {
             let size = StoredBlob.size(forSealed: min(holding.size, Limits.sealedChunkSizeMax))
             guard let blob = try await blobs.read(size, at: holding.place) else { return .nothing }
-            noting(watch.isUnarchived(holding.place.pack))
+            watch.isUnarchived(holding.place.pack)
             // Its pack ends before it.
             if blob.isEmpty, holding.place.offset > 0 { return .nothing }
             let sealed = try? StoredBlob.unwrap(
@@ -164,7 +176,7 @@ extension HolderContext {
             return sealed.map { .right(sealed: $0, stored: blob.count) } ?? .wrong
         } catch {
             if error.isArchived, error.kind != .absent {
-                noting(watch.isArchived(holding.place.pack, error.description, at: time.now))
+                watch.isArchived(holding.place.pack, error.description, at: time.now)
             }
             return .unreadable(error)
         }
@@ -174,27 +186,13 @@ extension HolderContext {
     private func heard(_ found: Found) -> HeldBytes {
         watch.advanced(at: time.uptime)
         switch found {
-        case .right, .wrong: noting(watch.answered(endsAbsence: budget == nil))
+        case .right, .wrong: watch.answered(endsAbsence: budget == nil)
         case .nothing: break
         case .unreadable(let error):
             counters.update { $0.unreadable += 1 }
-            if error.kind == .absent { noting(watch.isAbsent(error)) }
+            if error.kind == .absent { watch.isAbsent(error) }
         }
         return found.heldBytes
-    }
-
-    private func mayJudgeGone(_ pack: PackID) -> Bool {
-        let (mayJudge, change) = watch.isGone(pack)
-        noting(change)
-        return mayJudge
-    }
-
-    func noting(_ change: StoreWatch.Change?) {
-        switch change {
-        case .trouble(let text): note(Note(.storeTroubled, subject: "store", text))
-        case .over: note(Note(.storeReadable, subject: "store", "the store is readable again"))
-        case nil: break
-        }
     }
 
     /// False when that could not be done durably.

@@ -41,7 +41,7 @@ package final class HolderContext: Sendable {
     let members = MemberWatch()
     let headBudget = HeadBudget()
     package let owners = OwnerProfiles()
-    package let watch = StoreWatch()
+    package let watch: StoreWatch
     /// Set while the index is checked after an unclean stop: the share of the store that has been compared with it.
     package let indexCheck = Latest<Double?>(nil)
     package let lanes: LaneTimer
@@ -66,6 +66,7 @@ package final class HolderContext: Sendable {
         self.blobs = blobs
         metered = blobs as? any MeteredStore
         self.localOwner = localOwner
+        watch = StoreWatch(note: note)
         self.fabric = fabric
         self.time = time
         self.entropy = entropy

@@ -26,10 +26,6 @@ package struct GoneRule: Sendable {
 /// these ends with the next call that shows otherwise. It is *unwritable* after a failed write, until it is opened
 /// again. During any fault, nothing new is taken.
 package final class StoreWatch: Sendable {
-    package enum Change: Sendable, Equatable {
-        case trouble(String)
-        case over
-    }
     private struct State {
         var gone = GoneRule()
         var gonePacks: [PackID] = []
@@ -42,11 +38,9 @@ package final class StoreWatch: Sendable {
         var archived: [(pack: PackID, why: String)] = []
         var lossAt: Timestamp?
         var probedAt: Duration?
-        var told: String?
+        var isTroubled = false
         var firstExcuse: Duration?
         var lastProgress = Duration.zero
-
-        var problem: String? { fault?.text }
 
         var fault: (kind: StoreState.Fault, text: String)? {
             if let absence { return (absence.cause == .unresponsive ? .hung : .absent, absence.description) }
@@ -59,19 +53,27 @@ package final class StoreWatch: Sendable {
                     + "with the volume; for now, the node reports no more blobs as lost and accepts no new chunks"
             )
         }
-
-        /// What is to be said, the first time.
-        mutating func change() -> Change? {
-            let trouble = problem ?? archived.first?.why
-            guard (trouble != nil) != (told != nil) else { return nil }
-            told = trouble
-            return trouble.map { .trouble($0) } ?? .over
-        }
     }
     private let state = Mutex(State())
+    private let note: @Sendable (Note) -> Void
+
+    init(note: @escaping @Sendable (Note) -> Void) { self.note = note }
+
+    /// Logs when trouble begins, and when it is over.
+    private func update(_ change: (inout State) -> Void) {
+        let news = state.withLock { state -> Note? in
+            change(&state)
+            let trouble = state.fault?.text ?? state.archived.first?.why
+            guard (trouble != nil) != state.isTroubled else { return nil }
+            state.isTroubled.toggle()
+            guard let trouble else { return Note(.storeReadable, subject: "store", "the store is readable again") }
+            return Note(.storeTroubled, subject: "store", trouble)
+        }
+        if let news { note(news) }
+    }
 
     /// What is wrong with the store, in words; `nil` when nothing is.
-    package var problem: String? { state.withLock(\.problem) }
+    package var problem: String? { state.withLock { $0.fault?.text } }
 
     package var fault: StoreState.Fault? { state.withLock { $0.fault?.kind } }
 
@@ -95,7 +97,7 @@ package final class StoreWatch: Sendable {
             store.fault = state.absence != nil && isReadable ? .unwritable : state.fault?.kind
             store.lossAt = state.lossAt
             store.isArchived = !state.archived.isEmpty || state.absence?.isArchived == true
-            if state.problem != nil { store.condition = .readOnly }
+            if store.fault != nil { store.condition = .readOnly }
             if state.absence != nil && !isReadable || state.illegibility != nil || state.gone.isDoubtful {
                 store.condition = .unusable
             }
@@ -121,31 +123,24 @@ package final class StoreWatch: Sendable {
     }
 
     /// Like a loss, the first one has owners prove their copies again, so that only those count that can be read.
-    func isArchived(_ pack: PackID, _ why: String, at now: Timestamp) -> Change? {
+    func isArchived(_ pack: PackID, _ why: String, at now: Timestamp) {
         if archival == nil { lostMany(at: now) }
-        return state.withLock { state in
+        update { state in
             let isNew = !state.archived.contains { $0.pack == pack }
             if isNew, state.archived.count < GoneRule.window { state.archived.append((pack, why)) }
-            return state.change()
         }
     }
 
     /// The pack has answered, or is gone.
-    func isUnarchived(_ pack: PackID) -> Change? {
-        state.withLock { state in
-            guard let index = state.archived.firstIndex(where: { $0.pack == pack }) else { return nil }
+    func isUnarchived(_ pack: PackID) {
+        update { state in
+            guard let index = state.archived.firstIndex(where: { $0.pack == pack }) else { return }
             state.archived.remove(at: index)
             state.illegibility = nil
-            return state.change()
         }
     }
 
-    func cannotRead(_ why: String) -> Change? {
-        state.withLock { state in
-            state.illegibility = "no blob that was tried can be read: \(why)"
-            return state.change()
-        }
-    }
+    func cannotRead(_ why: String) { update { $0.illegibility = "no blob that was tried can be read: \(why)" } }
 
     /// Returns for how long every challenge has found the store unable to prove anything.
     func challenged(at uptime: Duration, canProve: Bool) -> Duration {
@@ -157,48 +152,35 @@ package final class StoreWatch: Sendable {
 
     /// A blob was there, right or wrong.
     /// - Parameter endsAbsence: false for a bucket, which may return blobs while it refuses new ones.
-    package func answered(endsAbsence: Bool = true) -> Change? {
-        state.withLock { state in
+    func answered(endsAbsence: Bool) {
+        update { state in
             if endsAbsence { state.absence = nil }
             state.illegibility = nil
             state.gone.look(isGone: false)
-            return state.change()
         }
     }
 
     /// The store is there.
-    package func isPresent() -> Change? {
-        state.withLock { state in
-            state.absence = nil
-            return state.change()
-        }
-    }
+    func isPresent() { update { $0.absence = nil } }
 
-    /// The store said that it is not there.
-    package func isAbsent(_ error: BlobStoreError) -> Change? {
-        state.withLock { state in
-            state.absence = error
-            return state.change()
-        }
+    /// The store said that it is not there. A call that was given up while the disk spun up says nothing.
+    func isAbsent(_ error: BlobStoreError) {
+        if error.cause != .busy { update { $0.absence = error } }
     }
 
     /// Disk or index failed so that nothing more can be taken.
-    package func gaveUp(_ why: String) -> Change? {
-        state.withLock { state in
-            state.surrender = "\(why); check the disk; the node resumes once it can write again, or after a restart"
-            return state.change()
-        }
+    func gaveUp(_ why: String) {
+        update { $0.surrender = "\(why); check the disk; the node resumes once it can write again, or after a restart" }
     }
 
     /// A blob that should be there is not. Returns whether that may be judged.
-    package func isGone(_ pack: PackID) -> (mayJudge: Bool, change: Change?) {
-        state.withLock { state in
+    func isGone(_ pack: PackID) -> Bool {
+        update { state in
             // All blobs of a pack go with one file, which says no more of the volume than one blob does.
-            if !state.gonePacks.contains(pack) {
-                state.gonePacks = state.gonePacks.suffix(GoneRule.window) + [pack]
-                state.gone.look(isGone: true)
-            }
-            return (!state.gone.isDoubtful, state.change())
+            guard !state.gonePacks.contains(pack) else { return }
+            state.gonePacks = state.gonePacks.suffix(GoneRule.window) + [pack]
+            state.gone.look(isGone: true)
         }
+        return !isDoubtful
     }
 }

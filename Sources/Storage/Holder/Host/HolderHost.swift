@@ -58,6 +58,7 @@ package final class HolderHost: Sendable {
         state = Mutex(State(isComplete: index.state == .whole))
     }
 
+    package var isClosed: Bool { state.withLock(\.isClosed) }
     package var isComplete: Bool { state.withLock(\.isComplete) }
 
     /// Adds the blobs that the index lacks, if it may lack any. After an interruption, the next call goes on.

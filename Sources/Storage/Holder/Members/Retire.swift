@@ -14,15 +14,11 @@ package struct Retire: Sendable {
     /// Returns how many chunks are gone. Nothing new may come in meanwhile.
     package func run() async throws -> Int {
         let count = try await context.changeAll { holdings in
-            try await remove(holdings.filter { takesAll || $0.state != .stored })
+            let unwanted = holdings.filter { takesAll || $0.state != .stored }
+            if !unwanted.isEmpty { try await context.index.remove(unwanted) }
+            return unwanted.count
         }
         try await FreeSpace(context).run(isUrgent: true)
         return count
-    }
-
-    private func remove(_ holdings: [Holding]) async throws -> Int {
-        guard !holdings.isEmpty else { return 0 }
-        try await context.index.remove(holdings)
-        return holdings.count
     }
 }

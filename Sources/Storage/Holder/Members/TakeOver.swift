@@ -39,17 +39,14 @@ package struct TakeOver: Sendable {
 
     package func run() async throws -> TakenOver {
         var result = TakenOver()
-        var last: PackID?
-        repeat {
-            let packs = try await blobs.packs(after: last, limit: 1024)
+        for try await packs in Pages<PackID, any Error>({ [blobs] in try await blobs.packs(after: $0, limit: 1024) }) {
             for pack in packs {
                 for page in try await holdings(in: pack, &result).pages(of: Self.pageSize) {
                     try Task.checkCancellation()
                     try await store(wanted(among: page, &result), &result)
                 }
             }
-            last = packs.last
-        } while last != nil
+        }
         return result
     }
 

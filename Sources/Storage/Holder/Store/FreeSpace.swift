@@ -37,7 +37,7 @@ package struct FreeSpace: Sendable {
                     hasSpace = false
                 } catch let error as BlobStoreError where error.isArchived && error.kind != .absent {
                     // It cannot be copied, which does not keep the others from being deleted.
-                    context.noting(context.watch.isArchived(record.pack, error.description, at: context.time.now))
+                    context.watch.isArchived(record.pack, error.description, at: context.time.now)
                 }
             }
         }

@@ -64,11 +64,10 @@ package actor Scrub {
         repeat {
             damaged += mayRead(usage) ? try await adoptOrphans(among: 1024) : 0
         } while position != nil && gap == nil
-        var last: PackID?
-        while gap == nil, let pack = try await context.index.packs(.after(last), limit: 1).first?.pack {
+        for try await records in context.packPages(of: 1) {
+            guard gap == nil else { break }
             try Task.checkCancellation()
-            damaged += try await scrub(pack, usage).damaged
-            last = pack
+            damaged += try await scrub(records[0].pack, usage).damaged
         }
         return damaged
     }
@@ -98,7 +97,7 @@ package actor Scrub {
         } catch let error as BlobStoreError where context.budget != nil {
             // A bucket that only refuses the listing still takes and returns blobs.
             if context.metered?.isReadable != true {
-                context.noting(context.watch.isAbsent(error))
+                context.watch.isAbsent(error)
             }
             gap = error.description
             return 0

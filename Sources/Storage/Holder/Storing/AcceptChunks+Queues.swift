@@ -131,6 +131,6 @@ extension AcceptChunks {
             guard (try? await context.time.sleep(for: Self.holdEvery)) != nil else { break }
             try? await context.fabric.settle(desks.waiting, .working)
         }
-        await grace.limit { _ = try? await context.fabric.settle(desks.waiting, .later(.zero)) }
+        try? await grace.limit { try await context.fabric.settle(desks.waiting, .later(.zero)) }
     }
 }

@@ -49,7 +49,7 @@ extension AcceptChunks {
         // Only a write shows that a disk denies writes. Its owners would otherwise keep sending chunks in vain.
         guard let error = error as? BlobStoreError, error.kind == .failed else { return }
         if error.cause == .refused || error.cause == .readOnly {
-            context.noting(context.watch.gaveUp(error.description))
+            context.watch.gaveUp(error.description)
         }
     }
 }

@@ -206,7 +206,7 @@ package struct AcceptChunks: Sendable {
             batch.holdings = []
             await noteFailure(error, saying: text, in: &batch)
         }
-        await grace.limit { [batch, unsent] in await settle(batch, unsent: unsent) }
+        try? await grace.limit { [batch, unsent] in await settle(batch, unsent: unsent) }
     }
 
     /// - Parameter unsent: tokens of the deliveries whose receipts did not go out.
@@ -248,7 +248,7 @@ package struct AcceptChunks: Sendable {
             do {
                 for some in own.map(\.receipt).pages(of: ReceiptEnvelope.receiptsMax) {
                     let sealed = try ReceiptEnvelope.seal(some, to: postbox.mailbox)
-                    try await grace.limit { await send(sealed, to: postbox) }.get()
+                    try await grace.limit { try await context.fabric.send(sealed, to: postbox) }
                 }
             } catch {
                 context.note(
@@ -259,15 +259,6 @@ package struct AcceptChunks: Sendable {
             }
         }
         return unsent
-    }
-
-    private func send(_ sealed: [UInt8], to postbox: Postbox) async -> Result<Void, FabricError> {
-        do throws(FabricError) {
-            try await context.fabric.send(sealed, to: postbox)
-            return .success(())
-        } catch {
-            return .failure(error)
-        }
     }
 }
 

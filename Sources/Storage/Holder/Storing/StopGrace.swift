@@ -12,13 +12,13 @@ struct StopGrace: Sendable {
     func begin() { stopping.fulfil(.success(())) }
 
     /// Runs `work`, and cancels it once it has had a second during which the holder was stopping.
-    func limit<Value: Sendable>(_ work: @Sendable @escaping () async -> Value) async -> Value {
-        let working = Task { await work() }
+    func limit(_ work: @Sendable @escaping () async throws -> Void) async throws {
+        let working = Task { try await work() }
         let timer = Task { [stopping, time] in
             guard (try? await stopping.value()) != nil, (try? await time.sleep(for: Self.length)) != nil else { return }
             working.cancel()
         }
         defer { timer.cancel() }
-        return await working.value
+        try await working.value
     }
 }

@@ -15,7 +15,6 @@ final class StoreHolder: AttachedStore {
     private let key: StoreKeyFile.Content
     private let reserve: Int64
     private let reserveUsers = Latest(0)
-    private let isClosed: Latest<Bool>
 
     private static let leastReserve: Int64 = 4 << 20
 
@@ -27,11 +26,16 @@ final class StoreHolder: AttachedStore {
         let member = owner.ownNode ?? keys.id
         let queues = LocalQueues(member: member, time: owner.time)
         let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
-        let isClosed = Latest(false)
         reserve = OwnStore.reserve(sharesDisk: sharesDisk)
         heads = StoreHeads(on: medium) { note(Note(.ownStoreFailed, subject: "store \(store.name)", $0)) }
         heads.onFull.set { [table = owner.destinations] in table.apply(.full(nil), to: store.id) }
-        var settings = Self.settings(on: medium, reserve: reserve)
+        var settings = HolderSettings()
+        settings.isOwnStore = true
+        settings.leaseMax = OwnStore.lease
+        settings.capacityBytes = 1 << 60
+        settings.reserveFreeBytes = reserve
+        // A bucket takes a while to confirm each object, and the line would stand idle meanwhile.
+        if medium is any BucketMedium { settings.commitsMax = 3 }
         settings.emptiesTrashEarly = writeObstacle == nil
         let context = HolderContext(
             keys: keys, index: index.index, heads: heads, blobs: blobs, fabric: queues, time: owner.clock,
@@ -42,19 +46,19 @@ final class StoreHolder: AttachedStore {
                 note(Note(said.event, subject: "store \(store.name)\(subject)", said.text))
             })
         context.owners.note(.own, of: member)
-        channel = LocalChannel(to: AnswerQuestions(context), over: queues, isBucket: store.site.isBucket) {
-            (isClosed.value ? "it is no longer there" : context.watch.problem).map { FabricError(.failed, $0) }
-        }
         node = KnownNode(id: keys.id, agreementKey: keys.agreementKey, label: "", lastSeen: owner.time.now)
         key = StoreKeyFile.Content(secret: secret, name: store.name)
         var parts = HolderMedium(blobs: blobs, heads: heads)
         if medium is any BucketMedium { parts.interrupt = medium.close }
         parts.close = medium.close
-        host = HolderHost(index, parts, context)
+        let host = HolderHost(index, parts, context)
+        self.host = host
+        channel = LocalChannel(to: AnswerQuestions(context), over: queues, isBucket: store.site.isBucket) {
+            (host.isClosed ? "it is no longer there" : context.watch.problem).map { FabricError(.failed, $0) }
+        }
         host.start { await AcceptChunks(context).run() }
         self.writeObstacle = writeObstacle
         self.medium = medium
-        self.isClosed = isClosed
     }
 
     func usingReserve<Value: Sendable>(_ work: @Sendable () async throws -> Value) async rethrows -> Value {
@@ -91,10 +95,7 @@ final class StoreHolder: AttachedStore {
         _ = try await ExpireLeases(context).emptyTrash()
     }
 
-    func close() async {
-        isClosed.set(true)
-        await host.close()
-    }
+    func close() async { await host.close() }
 
     private func countReserveUsers(_ change: Int) {
         reserveUsers.update { users in
@@ -102,17 +103,6 @@ final class StoreHolder: AttachedStore {
             let kept = users > 0 ? Self.leastReserve : reserve
             context.liveSettings.update { $0.reserveFreeBytes = kept }
         }
-    }
-
-    private static func settings(on medium: any StoreMedium, reserve: Int64) -> HolderSettings {
-        var settings = HolderSettings()
-        settings.isOwnStore = true
-        settings.leaseMax = OwnStore.lease
-        settings.capacityBytes = 1 << 60
-        settings.reserveFreeBytes = reserve
-        // A bucket takes a while to confirm each object, and the line would stand idle meanwhile.
-        if medium is any BucketMedium { settings.commitsMax = 3 }
-        return settings
     }
 }
 
