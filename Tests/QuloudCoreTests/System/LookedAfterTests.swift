@@ -100,7 +100,7 @@ extension SystemTests {
                         return nil
                     }
                 }
-                var found: [AuditResult.Finding] = []
+                var found: [Replica] = []
                 for _ in 0..<4 {
                     found += try await owner.audit().lost
                     owner.pass(.seconds(7000))

@@ -48,7 +48,6 @@ extension Audit {
             prepared.fulfil(.success(try await perChunkChallenges(for: sample)))
             for try await _ in group {}
         }
-        try await context.note(exchange(&records, with: [:]))
     }
 
     private func batches(of replicas: [Replica], _ page: Page) -> [ProofBatch] {
@@ -123,7 +122,10 @@ extension Audit {
                 terms.draw = AuditSchedule.draw(forChunk: number, at: terms.now, secret: context.auditSecret)
             }
             changes.append(judge(replica, verdict.evidence, terms))
-            if !replica.state.counts, verdict.evidence == .excuse { excuse(node) }
+            if !replica.state.counts, verdict.evidence == .excuse {
+                // What was lost by the node's silence is not asked for again at once: nothing came of it now.
+                context.destinations.apply(.excused(until: context.time.uptime + terms.retryAfter), to: node)
+            }
             guard let standing = verdict.standing else { continue }
             result.provenBytes += Int64(verdict.chunk.sealedSize)
             // The holder's books are compared with the owner's: what ends earlier than was believed is so recorded,
@@ -139,7 +141,7 @@ extension Audit {
         var record = NodeRecord()
         record.proofs = asked.count { $0.verdict.evidence == .proof }
         (record.challenges, record.milliseconds) = (1, response.took.wholeMilliseconds)
-        records[node, default: NodeRecord()] += record
+        try await context.note([node: record])
         if !trashed.isEmpty {
             // If the link drops just now, the hourly renewal finds these by their shortened leases.
             try await reaching(node) { [context, trashed] in _ = try await RenewLeases(context).renew(trashed, at: node)
@@ -150,11 +152,6 @@ extension Audit {
             $0.answered += asked.count
             $0.bytes = result.provenBytes
         }
-    }
-
-    /// What was lost by the node's silence is not asked for again at once: nothing came of it now.
-    private func excuse(_ node: NodeID) {
-        context.destinations.apply(.excused(until: context.time.uptime + context.settings.retryAfter), to: node)
     }
 
     /// A restore beside this may have heard first that the node has none.

@@ -29,13 +29,11 @@ package actor Audit {
     private(set) var isScheduled = false
     /// Nodes that answered a challenge in this run.
     var answering: Set<NodeID> = []
-    /// How nodes did in this round.
-    var records: [NodeID: NodeRecord] = [:]
     var result = AuditResult()
     /// As the client had counted them when this run was made.
     let partialBroadcasts: Int
     private let isFromSource: Bool
-    var rule: ProofRule
+    var rule = ProofRule(fromSource: false)
     /// Whether the catalog knows every chunk that the history leads to; nil until a stray makes that matter.
     var isCatalogComplete: Bool?
 
@@ -53,7 +51,6 @@ package actor Audit {
         _ context: OwnerContext, tree: any SourceTree, fromSource: Bool = false, observer: @escaping Observer
     ) {
         isFromSource = fromSource
-        rule = ProofRule(fromSource: fromSource)
         self.context = context
         partialBroadcasts = context.client.partialBroadcasts
         self.observer = observer
@@ -71,7 +68,8 @@ package actor Audit {
         for node in try await context.catalog.nodes() + stores(in: scope) where node.agreementKey.isUsable {
             if !unfit.contains(node.id) { nodes[node.id] = node }
         }
-        rule = ProofRule(fromSource: isFromSource, newReplicas: try await newReplicas())
+        let unproved = try await context.catalog.summary().byNode.map { ($0.node.id, $0.replicas.unproved) }
+        rule = ProofRule(fromSource: isFromSource, newReplicas: Dictionary(unproved) { $1 })
         switch scope {
         case .all(let node):
             try await auditAll(on: node, only: wanted, resumes: wanted == nil && !isFromSource)
@@ -118,12 +116,6 @@ package actor Audit {
             let result = try await Audit(context, tree: tree, observer: observer).run(.due)
             guard result.valid + result.lost.count > 0 else { return }
         }
-    }
-
-    private func newReplicas() async throws -> [NodeID: Int] {
-        var counts: [NodeID: Int] = [:]
-        for one in try await context.catalog.summary().byNode { counts[one.node.id] = one.replicas.unproved }
-        return counts
     }
 
     /// Whether a run over what is due would find anything: on nodes that did not let a question go by a moment ago, or of nodes
@@ -217,7 +209,6 @@ package actor Audit {
 
     func count(_ changed: Replica) {
         if case .suspect = changed.state { result.note(suspect: changed) }
-        guard case .lost = changed.state else { return }
-        result.lost.append(AuditResult.Finding(chunk: changed.chunk, node: changed.node, state: changed.state))
+        if case .lost = changed.state { result.lost.append(changed) }
     }
 }

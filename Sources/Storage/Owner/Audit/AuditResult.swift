@@ -1,11 +1,6 @@
 import QuloudCore
 
 package struct AuditResult: Sendable, Equatable {
-    package struct Finding: Sendable, Equatable {
-        package let chunk: ChunkID
-        package let node: NodeID
-        package let state: ReplicaState
-    }
     /// A node that was not heard, or gave no answer to challenges.
     package struct SilentNode: Sendable, Equatable {
         /// Replicas that this audit would have challenged.
@@ -25,7 +20,7 @@ package struct AuditResult: Sendable, Equatable {
     package var postponed: [NodeID: Int] = [:]
     package var undecided: Int { postponed.values.reduce(0, +) }
     /// By what their nodes said or proved; see `silent` for those of nodes that say nothing.
-    package var lost: [Finding] = []
+    package var lost: [Replica] = []
     package var silent: [NodeID: SilentNode] = [:]
     /// Nodes without a link while the broker was away, with the replicas that this audit would have challenged.
     package var unasked: [NodeID: Int] = [:]
@@ -49,7 +44,7 @@ package struct AuditResult: Sendable, Equatable {
     /// Replicas of nodes that were not asked.
     package var unchecked: Int { unasked.values.reduce(0, +) }
     /// Replicas that were neither proved nor lost; the first `suspectMax` of them.
-    package var suspect: [Finding] = []
+    package var suspect: [Replica] = []
     package static let suspectMax = 10_000
 
     mutating func note(unanswered replica: Replica) {
@@ -58,7 +53,6 @@ package struct AuditResult: Sendable, Equatable {
     }
 
     mutating func note(suspect replica: Replica) {
-        guard suspect.count < Self.suspectMax else { return }
-        suspect.append(Finding(chunk: replica.chunk, node: replica.node, state: replica.state))
+        if suspect.count < Self.suspectMax { suspect.append(replica) }
     }
 }

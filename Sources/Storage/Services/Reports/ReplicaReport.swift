@@ -11,7 +11,7 @@ package struct ReplicaReport: Codable, Sendable, Equatable, NamedNode {
 }
 
 extension ReplicaReport {
-    init(_ finding: AuditResult.Finding, label: String) {
+    init(_ finding: Replica, label: String) {
         let reason =
             switch finding.state {
             case .valid: "valid"
