@@ -15,7 +15,7 @@ import Testing
         let place = InMemoryStorePlace(isBucket: true)
         let passes = Latest(0)
         let refusesLocks = Latest(false)
-        private let id: NodeID
+        let id: NodeID
         let index = InMemoryChunkIndex()
         private var chores = StoreChores()
         private var keeper: StoreKeeper?
@@ -242,6 +242,22 @@ import Testing
             #expect(try await home.alarms().contains { $0.name == .auditFailed && $0.text.contains("input/output") })
             try await home.perform(AuditRequest())
             #expect(try await bucket.finding(.auditFailed) == nil)
+        }
+    }
+
+    @Test func anEmptiedBucketCountsForNothingEvenOnceItIsStartedAgain() async throws {
+        try await withBucket(lockDays: 7) { home, bucket in
+            let stores = try await home.node().owner().context.stores
+            bucket.place.blobs.empty()
+            bucket.place.change { $0.id = nil }
+            await stores.lookAgain.value()
+            #expect(try await bucket.status().destination?.state == .emptied)
+            #expect(try await bucket.finding(.notRestorable) != nil)
+
+            bucket.place.change { $0.id = bucket.id }
+            await stores.lookAgain.value()
+            let status = try await bucket.status()
+            #expect(status.destination?.state == .ready && status.chunks == 0)
         }
     }
 

@@ -41,7 +41,7 @@ extension Failure {
 
     static func emptied(_ store: OwnStore, hasOther: Bool = false) -> Failure {
         let isTaken = hasOther && store.site.isBucket
-        let oldVersions = "if the bucket is versioned, `quloud restore --from` with --as-of still reads it; "
+        let oldVersions = "if the bucket is versioned, a restore with --from and --as-of still reads it; "
         let again =
             "put it back if it was moved, or start it again with `\(store.addCommand)` and `sudo quloud backup --all`"
         return Failure(

@@ -45,7 +45,8 @@ struct StoreOpener: Sendable {
     private func compare(_ store: OwnStore, _ holder: StoreHolder, index: StoreIndex.State) async throws {
         let comparison = StoreComparison(context, store, holder, note: note)
         // A disk may be an older clone, and listing it is free.
-        if !store.site.isBucket || index != .whole || holder.writeObstacle != nil {
+        let wasEmptied = context.stores[store.id]?.record.emptiedAt != nil
+        if !store.site.isBucket || wasEmptied || index != .whole || holder.writeObstacle != nil {
             try await comparison.run(trustingTables: index == .new || holder.writeObstacle != nil)
         }
         try await comparison.checkCatalog(always: index != .whole)
