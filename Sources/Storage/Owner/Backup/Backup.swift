@@ -215,65 +215,27 @@ package struct Backup: Sendable {
 
     private typealias Made = (draft: HistoryWriter.Draft, placement: PlacementSummary, renewal: RenewLeases.Renewal)
 
-    private enum Part: Sendable {
-        case placed(HistoryWriter.Draft, PlacementSummary)
-        case checked
-        case renewed(RenewLeases.Renewal)
-    }
-
-    /// Places what is produced, unless the node stops first.
+    /// Places what is produced, while the catalog is compared with what holders keep, and leases are renewed. The first
+    /// to fail stops the others. So does a catalog that is not the newest, and a stop of the node.
     private func beside(
         _ history: HistoryGuard, _ run: PlacingRun, _ checkpoints: Checkpoints, _ walk: TreeWalk,
-        produce: @escaping @Sendable () async throws -> HistoryWriter.Draft
+        produce: @escaping AsyncWork<HistoryWriter.Draft>
     ) async throws -> Made {
+        let renewal = Latest(RenewLeases.Renewal())
+        // What is taken for stored must stay so, also for whoever backs up without a node that runs.
+        let renew: AsyncWork<Void> = {
+            do { renewal.set(try await RenewLeases(context).renewal()) } catch
+                where context.client.goesOnWithStores(after: error)
+            {}
+        }
         do {
-            return try await withThrowingTaskGroup(of: Made.self) { group in
-                group.addTask { try await beside(history, run, produce: produce) }
-                group.addTask { try await checkpoints.watchForStop() }
-                defer { group.cancelAll() }
-                guard let made = try await group.next() else { throw CancellationError() }
-                return made
+            let (draft, placement) = try await running(until: checkpoints.watchForStop) {
+                try await running(beside: [history.check, renew]) { try await run.placing(produce) }
             }
+            return (draft, placement, renewal.value)
         } catch is BackupStopped {
             try await checkpoints.salvage(walk)
             throw BackupStopped()
-        }
-    }
-
-    /// Places what is produced, while the catalog is compared with what holders keep, and leases are renewed. The first to fail stops
-    /// the others. So does a catalog that is not the newest.
-    private func beside(
-        _ history: HistoryGuard, _ run: PlacingRun,
-        produce: @escaping @Sendable () async throws -> HistoryWriter.Draft
-    ) async throws -> Made {
-        try await withThrowingTaskGroup(of: Part.self) { group in
-            group.addTask {
-                try await history.check()
-                return .checked
-            }
-            // What is taken for stored must stay so, also for whoever backs up without a node that runs.
-            group.addTask {
-                do { return .renewed(try await RenewLeases(context).renewal()) } catch
-                    where context.client.goesOnWithStores(after: error)
-                {
-                    return .checked
-                }
-            }
-            group.addTask {
-                let (draft, placement) = try await run.placing(produce)
-                return .placed(draft, placement)
-            }
-            var placed: (HistoryWriter.Draft, PlacementSummary)?
-            var renewal = RenewLeases.Renewal()
-            for try await part in group {
-                switch part {
-                case .renewed(let done): renewal = done
-                case .placed(let draft, let placement): placed = (draft, placement)
-                case .checked: break
-                }
-            }
-            guard let (draft, placement) = placed else { throw CancellationError() }
-            return (draft, placement, renewal)
         }
     }
 }

@@ -91,8 +91,7 @@ actor Checkpoints {
         let stored = try await StoredEntries(among: walked) { try await walk.areStored($0) }
         guard stored.counts.files > 0, let edge = stored.edge else { return }
         let known = await walk.annex
-        let fresh = try await PlacingRun(
-            context, vault: run.stage.vault, progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
+        let fresh = try await PlacingRun(context, vault: run.stage.vault, isUrgent: true)
         let (draft, _) = try await fresh.placing { [context] in
             let writer = ManifestWriter(stage: fresh.stage, catalog: context.catalog)
             try await writer.add(stored.items)

@@ -20,12 +20,6 @@ package struct HealResult: Sendable, Equatable {
     /// Holders that have chunks and did not answer. Their copies are not replaced until the grace period is over.
     package var offlineHolders: Set<NodeID> = []
     package init() {}
-
-    fileprivate mutating func take(_ pass: HealResult) {
-        let (moved, unmoved) = (moved, unmoved)
-        self = pass
-        (self.moved, self.unmoved) = (moved, unmoved)
-    }
 }
 
 /// Places new replicas for those that were lost or never came, from the unchanged source or from a replica that is left.
@@ -60,6 +54,7 @@ package struct Heal: Sendable {
         }
         result.storeCopies = written
         result.replicasPlaced += try await copyOffSite()
+        result.fetchedBytes = await supply.fetchedBytes
         if result.replicasPlaced > 0 { try await spreadHead() }
         let summary = try await context.catalog.summary()
         result.offlineHolders = HolderStates(summary, in: context).offline.intersection(
@@ -117,26 +112,24 @@ package struct Heal: Sendable {
         let leaving = try await afterReleases(try await RollCall(context).run().leaving)
         let going = Set(leaving.filter(\.value.isWhole).keys)
         // What an earlier run placed elsewhere is proved by now, whether anybody has room or not.
-        if !leaving.isEmpty { (result.moved, result.unmoved) = try await LeavingCopies(context, leaving).letGo() }
+        let moves = leaving.isEmpty ? (0, 0) : try await LeavingCopies(context, leaving).letGo()
         if try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty {
-            let found = try await pass(.belowQuorum(isLast: false), besides: going)
-            result.take(found)
+            result = try await pass(.belowQuorum(isLast: false), besides: going)
             // Fetching may have shown more losses.
-            if try await stillBelow(besides: found) > 0 {
+            if try await stillBelow(besides: result) > 0 {
                 // Those that were to take them did not: now those are asked, too, that lost them once.
                 let last = try await pass(.belowQuorum(isLast: true), besides: going)
                 result.replicasPlaced += last.replicasPlaced
-                result.fetchedBytes += last.fetchedBytes
                 result.stillBelow = try await stillBelow(besides: last)
                 result.unrecoverable = last.unrecoverable
                 result.healed = max(0, result.chunks - result.stillBelow - result.unrecoverable.count)
             }
         }
+        (result.moved, result.unmoved) = moves
         guard result.unmoved > 0, try await !Discovery(context).takers().isEmpty else { return result }
         for (node, notice) in leaving.sorted(by: { $0.key < $1.key }) {
             let moved = try await pass(.leaving(node, bytes: notice.bytes), besides: going.union([node]))
             result.replicasPlaced += moved.replicasPlaced
-            result.fetchedBytes += moved.fetchedBytes
         }
         return result
     }

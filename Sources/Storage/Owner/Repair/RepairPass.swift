@@ -45,13 +45,9 @@ struct RepairPass: Sendable {
             count, _ in
             progress.update { $0.replicasPlaced += count }
         }
-        let holders = try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await history.check() }
-            let here = try await Discovery(context).takers()
-            try await group.waitForAll()
-            // Whose clock is off takes nothing.
-            return here.subtracting(context.clock.off.keys).filter(target.admits)
-        }
+        let takers = try await running(beside: [history.check], Discovery(context).takers)
+        // Whose clock is off takes nothing.
+        let holders = takers.subtracting(context.clock.off.keys).filter(target.admits)
         var (result, summary) = try await upload.run { try await feed(upload, for: holders, progress) }
         result.healed += summary.complete
         result.replicasPlaced = summary.replicas
@@ -64,7 +60,6 @@ struct RepairPass: Sendable {
     private func feed(
         _ upload: UploadRun, for holders: Set<NodeID>, _ progress: ProgressMeter<HealProgress>
     ) async throws -> HealResult {
-        let fetchedBefore = await supply.fetchedBytes
         var unlisted = UnlistedCopies(context, supply.resealer)
         var result = HealResult()
         var position: ChunkID?
@@ -95,7 +90,6 @@ struct RepairPass: Sendable {
                 if try await upload.yields(by: slices) { break }
             }
         }
-        result.fetchedBytes = await supply.fetchedBytes - fetchedBefore
         return result
     }
 

@@ -78,8 +78,7 @@ package struct Reseal: Sendable {
         _ snapshot: Snapshot, from earlier: Set<EpochID>, to vault: VaultKeys
     ) async throws -> ChunkMover.Counts {
         let context = context.with(settings(snapshot))
-        let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }
-        let run = try await PlacingRun(context, vault: vault, progress: progress)
+        let run = try await PlacingRun(context, vault: vault)
         let mover = ChunkMover(context, tree: tree, from: earlier, stage: run.stage)
         let writer = HistoryWriter(context)
         let ((moved, draft), _) = try await run.placing {

@@ -56,9 +56,7 @@ package actor Rewrite {
     {
         let (context, snapshot) = (context.with(settings), finding.snapshot)
         let name = try await context.vaults.all().epochs.first { $0.id == snapshot.manifest.epoch }?.name
-        let run = try await PlacingRun(
-            context, vault: try await context.vaults.current(name ?? KeyRing.usual),
-            progress: ProgressMeter(BackupProgress(), time: context.time) { _ in })
+        let run = try await PlacingRun(context, vault: try await context.vaults.current(name ?? KeyRing.usual))
         let writer = HistoryWriter(context)
         let (draft, _) = try await run.placing {
             let (manifest, removed) = try await self.write(finding, through: run.stage)

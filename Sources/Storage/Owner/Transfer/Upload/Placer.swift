@@ -134,14 +134,12 @@ actor Placer {
     /// - Parameter missing: the chunk that they are pieces of. They come to different nodes.
     func place(_ orders: [Order], of missing: MissingPieces?) async throws {
         if let missing, !hasFailed { families[missing.whole.id] = PieceFamily(of: missing, orders) }
-        for order in orders { try await take(order) }
-    }
-
-    private func take(_ order: Order) async throws {
-        try await gate.enter(charge(order))
-        guard !hasFailed else { return }
-        queued += 1
-        arrivals.put(order)
+        for order in orders {
+            try await gate.enter(charge(order))
+            guard !hasFailed else { return }
+            queued += 1
+            arrivals.put(order)
+        }
     }
 
     /// Small chunks pay for more than their bytes: each flight has a key, a place in the quorum's count and tickets under way.
@@ -180,9 +178,9 @@ actor Placer {
     }
 
     /// Works until closed and done. Throws when the catalog or the broker fails for good, or nobody takes chunks.
-    func run() async throws -> PlacementSummary {
+    func run() async throws {
         do {
-            return try await placeAll()
+            try await placeAll()
         } catch {
             await abandon()
             throw error
@@ -201,21 +199,12 @@ actor Placer {
         }.value
     }
 
-    private func placeAll() async throws -> PlacementSummary {
+    private func placeAll() async throws {
         disruptions = session.disruptions
         try await session.open()
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            group.addTask { try await self.search.run() }
-            group.addTask { try await self.pack() }
-            group.addTask { try await self.keepJournal() }
-            for _ in 0..<2 { group.addTask { try await self.publishAll() } }
-            group.addTask { try await self.collect() }
-            // Not `waitForAll`: that waits for the others, too, when one has failed and nobody stops them.
-            for try await _ in group {}
-        }
+        try await running(beside: [search.run, pack, keepJournal, publishAll, publishAll], collect)
         await dropSurplus()
         await session.close()
-        return summary
     }
 
     private func pack() async throws {

@@ -10,14 +10,19 @@ package struct PlacingRun: Sendable {
     /// - Parameters:
     ///   - vault: what is placed is sealed for it.
     ///   - needsLittle: only small chunks come, for which there is always some space.
+    ///   - isUrgent: a few chunks that cannot wait for a rate limit, which may need a minute to pay for the last one.
     package init(
-        _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, progress: ProgressMeter<BackupProgress>,
+        _ context: OwnerContext, vault: VaultKeys, needsLittle: Bool = false, isUrgent: Bool = false,
+        progress: ProgressMeter<BackupProgress>? = nil,
         observer: @escaping Observer = { _ in }
     ) async throws {
         self.observer = observer
+        let progress = progress ?? ProgressMeter(BackupProgress(), time: context.time) { _ in }
+        var targets = UploadTarget.all(of: context)
+        for number in targets.indices where isUrgent { targets[number].limits = [] }
         let memoryLeft = context.settings.memoryMax - 2 * SealingStage.share(of: context.settings.memoryMax)
         upload = try await UploadRun(
-            context, to: UploadTarget.all(of: context), for: needsLittle ? .history : .content, memoryMax: memoryLeft
+            context, to: targets, for: needsLittle ? .history : .content, memoryMax: memoryLeft
         ) { count, target in
             if target.countsTowardsQuorum { progress.update { $0.replicasConfirmed += count } }
         } concluded: { bytes in
@@ -42,32 +47,19 @@ package struct PlacingRun: Sendable {
         _ produce: @escaping @Sendable () async throws -> Value
     ) async throws -> (value: Value, summary: PlacementSummary) {
         do {
-            let result = try await upload.run { try await sealing(produce) }
+            let result = try await upload.run { [stage] in
+                // The sealers outlast `produce`, which does not wait for the chunks of a file that it gave up.
+                try await running(beside: Array(repeating: stage.work, count: Self.sealers)) {
+                    let value = try await produce()
+                    stage.close()
+                    return value
+                }
+            }
             for note in result.summary.notes { observer(.note(note)) }
             try await upload.requireAll()
             return result
         } catch {
             throw upload.explaining(error)
-        }
-    }
-
-    /// The sealers outlast `produce`, which does not wait for the chunks of a file that it gave up.
-    private func sealing<Value: Sendable>(_ produce: @escaping @Sendable () async throws -> Value) async throws -> Value
-    {
-        try await withThrowingTaskGroup(of: Value?.self) { [stage] group in
-            for _ in 0..<Self.sealers {
-                group.addTask {
-                    try await stage.work()
-                    return nil
-                }
-            }
-            group.addTask {
-                let value = try await produce()
-                stage.close()
-                return value
-            }
-            guard let value = try await group.reduce(nil, { $0 ?? $1 }) else { throw CancellationError() }
-            return value
         }
     }
 }

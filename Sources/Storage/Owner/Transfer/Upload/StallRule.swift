@@ -24,17 +24,3 @@ enum StallRule {
 
     static func isOverdue(_ wait: Wait) -> Bool { wait.idle >= deadline + wait.allowance }
 }
-
-/// A target has confirmed nothing for too long.
-struct UploadStalled: ExplainedError, Sendable {
-    let length: String
-
-    init(after idle: Duration) { length = Wording.count(idle.components.seconds, "second") }
-
-    /// For the peers. An own store's is a `StoreWriteFailure`.
-    var failure: Failure {
-        Failure(
-            .partly, "no holder has confirmed any data for \(length)",
-            hint: "run `quloud status` to see which are online")
-    }
-}

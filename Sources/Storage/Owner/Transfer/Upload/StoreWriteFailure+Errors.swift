@@ -10,7 +10,6 @@ extension OwnerContext {
             destinations.apply(.full(full.failure), to: store.id)
             return full
         case let known as StoreWriteFailure: reason = known.reason
-        case let stall as UploadStalled: reason = "it has not responded for \(stall.length)"
         case let error as FabricError: reason = error.description
         case is NoHolders: reason = "it is no longer there"
         default: return nil

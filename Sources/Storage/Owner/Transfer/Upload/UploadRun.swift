@@ -116,20 +116,15 @@ final class UploadRun: Sendable {
     func run<Value: Sendable>(
         _ feed: @escaping @Sendable () async throws -> Value
     ) async throws -> (value: Value, summary: PlacementSummary) {
-        let fed = Latest<Value?>(nil)
-        let ofPeers = try await withThrowingTaskGroup(of: PlacementSummary?.self) { group in
-            for number in placers.indices {
-                group.addTask { try await self.context.releaseLock.uploading { try await self.drive(number) } }
-            }
-            group.addTask {
-                fed.set(try await feed())
-                for placer in self.placers { await placer.close() }
-                return nil
-            }
-            return try await group.reduce(nil) { $0 ?? $1 }
+        let drivers: [AsyncWork<Void>] = placers.indices.map { number in
+            { try await self.context.releaseLock.uploading { try await self.drive(number) } }
         }
-        guard let value = fed.value else { throw CancellationError() }
-        var summary = ofPeers ?? PlacementSummary()
+        let value = try await running(beside: drivers) {
+            let value = try await feed()
+            for placer in self.placers { await placer.close() }
+            return value
+        }
+        var summary = await placers.first(where: \.target.isPeers)?.summary ?? PlacementSummary()
         summary.partial += max(0, summary.failed - ledger.failed)
         summary.failed = ledger.failed
         if let error = failures.value.first(where: \.isOfPeers)?.error {
@@ -139,34 +134,29 @@ final class UploadRun: Sendable {
         return (value, summary)
     }
 
-    /// Runs one target until it has finished or is left out. Returns the summary of the peers.
-    private func drive(_ number: Int) async throws -> PlacementSummary? {
+    /// Runs one target until it has finished or is left out.
+    private func drive(_ number: Int) async throws {
         let placer = placers[number]
+        let store = placer.target.store
         do {
-            guard let store = placer.target.store, let holder = store.attached else { return try await watched(number) }
-            if purpose == .history {
-                _ = try await holder.usingReserve { try await self.watched(number) }
-            } else if case let summary = try await watched(number), summary.replicas > 0, summary.failed == 0 {
+            if purpose == .history, let holder = store?.attached {
+                return try await holder.usingReserve { try await self.work(number) }
+            }
+            try await work(number)
+            if let store, case let summary = await placer.summary, summary.replicas > 0, summary.failed == 0 {
                 context.destinations.apply(.writeSucceeded, to: store.id)
             }
         } catch {
             try Task.checkCancellation()
-            let failure = try note(error, at: placer.target)
-            failures.update { $0.append((placer.target.isPeers, failure)) }
+            let failure =
+                if let store { context.noteFailedWrite(error, at: store.store) } else {
+                    Self.problem(error) == nil ? nil : error
+                }
+            guard let failure else { throw error }
+            failures.update { $0.append((store == nil, failure)) }
             guard ledger.end(number) < placers.count else { throw failure }
             await placer.drop()
         }
-        return nil
-    }
-
-    /// Records why a target is left out, and returns that. Throws an error that is not the target's.
-    private func note(_ error: any Error, at target: UploadTarget) throws -> any Error {
-        guard let store = target.store else {
-            guard Self.problem(error) != nil else { throw error }
-            return error
-        }
-        guard let failure = context.noteFailedWrite(error, at: store.store) else { throw error }
-        return failure
     }
 
     /// Why the peers are left out; nil for an error that ends the whole run.
@@ -175,7 +165,6 @@ final class UploadRun: Sendable {
         case is NoHolders: "no holder is online to accept data"
         case is TooFewHolders: "too few holders are online for erasure coding"
         case is DestinationsFull: "the holders are full"
-        case let stall as UploadStalled: stall.failure.message
         case let error as FabricError: error.kind == .unreachable ? "the broker is unreachable" : error.description
         default: nil
         }
@@ -207,22 +196,16 @@ final class UploadRun: Sendable {
 
     // MARK: Watching
 
-    private func watched(_ number: Int) async throws -> PlacementSummary {
+    private func work(_ number: Int) async throws {
         let placer = placers[number]
         // Peers that are the only target have the deadlines of `ChunkPlacement` and of the broker.
         guard placers.count > 1 || !placer.target.isPeers else { return try await placer.run() }
-        return try await withThrowingTaskGroup(of: PlacementSummary.self) { group in
-            group.addTask { try await placer.run() }
-            group.addTask { try await self.watch(number) }
-            defer { group.cancelAll() }
-            guard let summary = try await group.next() else { throw CancellationError() }
-            return summary
-        }
+        try await running(until: { try await self.watch(number) }, placer.run)
     }
 
     /// Runs beside the placer, which may be stuck in a call. It counts its own pauses, so time in which this machine
     /// slept is not held against a target.
-    private func watch(_ number: Int) async throws -> PlacementSummary {
+    private func watch(_ number: Int) async throws -> Never {
         let placer = placers[number]
         while true {
             try await context.time.sleep(for: StallRule.step)
@@ -234,7 +217,8 @@ final class UploadRun: Sendable {
             if placer.target.isPeers, context.broker.isAway {
                 throw FabricError(.unreachable, "the broker is unreachable")
             }
-            throw UploadStalled(after: wait.idle)
+            let silence = placer.target.isPeers ? "no holder has responded" : "it has not responded"
+            throw FabricError(.timeout, "\(silence) for \(Wording.count(wait.idle.components.seconds, "second"))")
         }
     }
 

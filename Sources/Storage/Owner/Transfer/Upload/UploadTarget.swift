@@ -9,7 +9,7 @@ struct UploadTarget: Sendable {
     let links: (any DirectLinks)?
     let settings: OwnerSettings
     /// Empty unless the data crosses the internet line.
-    let limits: [RateLimit]
+    var limits: [RateLimit]
     let admits: @Sendable (NodeID) -> Bool
 
     /// During an export, its disk is the only peer that takes data.
