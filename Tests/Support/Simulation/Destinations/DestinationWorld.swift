@@ -122,16 +122,26 @@ final class DestinationWorld {
         result.update { $0.took = stage.clock.uptime - start }
         await check(outcome)
         try await checkHealthy(after: outcome, since: start, of: owner)
-        // A node learns that a destination takes nothing only by writing to it.
-        if expectation.harm == .writes, !cell.job.addsReplicas { _ = try await backUp(with: owner) }
-        if expectation.harm != .none, expectation.harm != .some || outcome.failure != nil {
-            try await checkStatus(of: owner)
-        }
+        if try await reveal(to: owner, after: outcome) { try await checkStatus(of: owner) }
         applyRemedy()
         guard try await awaitCalm(of: owner) else { return }
         checkRecovered(try await performJob(with: owner))
         if cell.job == .repair { try await endDamageAlarms(of: owner) }
         if cell.job != .restore { checkRecovered(await restore(with: owner)) }
+    }
+
+    /// Returns whether the owner has run into the trouble, so that status has to show it.
+    private func reveal(to owner: DestinationOwner, after outcome: Outcome) async throws -> Bool {
+        switch expectation.harm {
+        case .none: return false
+        case .some: return outcome.failure != nil
+        case .all: return true
+        case .writes:
+            // Only a write shows it, and a peer that the quorum can do without need not get one.
+            guard cell.route.isStore || quorum == destinations.count(where: { !$0.route.isStore }) else { return false }
+            if !cell.job.addsReplicas { _ = try await backUp(with: owner) }
+            return true
+        }
     }
 
     /// The machine is lost, so there is no status.
