@@ -260,7 +260,7 @@ struct DestinationTableTests {
 
     @Test func spaceIsKnownOfThoseThatAnsweredLastAndStay() {
         var subject = Subject(.member)
-        #expect(subject.record.freeBytes == 1 << 40 && subject.record.label == "attic" && subject.record.version == "1")
+        #expect(subject.record.freeBytes == 1 << 40 && subject.record.label == "attic")
         subject.table.forgetSpace(besides: [])
         #expect(subject.record.freeBytes == nil)
         let leaving = subject.announcement(free: 0, notice: LeaveNotice(by: Timestamp(seconds: 9)))

@@ -129,8 +129,8 @@ package actor Audit {
         for store in context.stores.attached where table[store.id].mayRead && !table[store.id].isBilledForProofs {
             if try await !context.catalog.replicasDue(by: now, on: store.id, limit: 1).isEmpty { return true }
         }
-        guard let checked = table.checkedAt, checked >= uptime - RollCall.every * 2 else { return false }
-        for node in table.nodes(where: { $0.lastCheck.isPresent && !$0.isExcused(at: uptime) }).sorted() {
+        let present = table.lastCheck(since: uptime - RollCall.every * 2)?.present ?? []
+        for node in present.sorted() where !table[node].isExcused(at: uptime) {
             let lost = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: 1)
             if !lost.isEmpty { return true }
         }

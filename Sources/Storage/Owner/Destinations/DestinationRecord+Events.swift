@@ -121,7 +121,7 @@ extension DestinationRecord {
     }
 
     private mutating func note(_ announcement: Announcement, askedAt: Duration, at time: DestinationTime) {
-        (label, version) = (announcement.label, announcement.version)
+        label = announcement.label
         if let removal = removedAt, removal < askedAt { removedAt = nil }
         // Uploads begin while answers are still being collected, so a refusal can be newer than the announcement.
         let free = refusedAt.map { $0 > askedAt } == true ? 0 : announcement.freeBytes

@@ -13,9 +13,8 @@ package struct DestinationRecord: Sendable, Equatable {
     package internal(set) var content = DestinationCondition(Content.intact)
     package var paces = DestinationPaces()
 
-    /// As a peer announced them last.
+    /// As a peer announced it last.
     package internal(set) var label = ""
-    package internal(set) var version: String?
     /// The space that a peer has left for this owner; nil if it did not answer the last request to all, or is leaving.
     package internal(set) var freeBytes: Int64?
     /// The uptime of its last refusal for lack of space.
@@ -36,8 +35,6 @@ package struct DestinationRecord: Sendable, Equatable {
     var excusedUntil = Duration.zero
     package internal(set) var wasSwept = false
     package internal(set) var recovery = RecoveryWait.notAwaited
-    /// What the last complete liveness check found.
-    package internal(set) var lastCheck = CheckResult()
 
     var busySpell: Spell?
     package internal(set) var downloadWait = DownloadWait()
@@ -59,17 +56,6 @@ package struct DestinationRecord: Sendable, Equatable {
         let at: Duration
         /// Greetings in a row that got no answer.
         let misses: Int
-    }
-
-    package struct CheckResult: Sendable, Equatable {
-        /// It had replicas that count.
-        var isHolding = false
-        package var isPresent = false
-        var isSilent = false
-        /// It has something of this owner's, and wants it moved away.
-        package var leaving: LeaveNotice?
-        /// In a large network: it was asked to miss this owner.
-        var isWatching = false
     }
 
     package init() {}

@@ -9,8 +9,8 @@ import QuloudCore
 /// and its store. `recalling` adds that, and answers about peers' replicas need it.
 package struct DestinationTable: Sendable, Equatable {
     package private(set) var records: [NodeID: DestinationRecord] = [:]
-    /// The uptime of the last liveness check that could ask everybody.
-    package private(set) var checkedAt: Duration?
+    private var roll: Roll?
+    private var checkedAt = Duration.zero
     /// How many answers to a broadcast are worth waiting for: as many as the last one got, and one at least.
     package var expectedAnswers: Int?
     /// This node's own holder answers broadcasts too, although it is no destination.
@@ -27,7 +27,10 @@ package struct DestinationTable: Sendable, Equatable {
     }
 
     /// Peers that have something of this owner's and want it moved away, as of the last liveness check.
-    package var leaving: [NodeID: LeaveNotice] { records.compactMapValues(\.lastCheck.leaving) }
+    package var leaving: [NodeID: LeaveNotice] { roll?.leaving ?? [:] }
+
+    /// The last liveness check that could ask everybody, unless it ended before that uptime.
+    package func lastCheck(since moment: Duration = .zero) -> Roll? { checkedAt >= moment ? roll : nil }
 
     /// The table with what the catalog has saved about peers.
     package func recalling(_ summary: CatalogSummary) -> DestinationTable {
@@ -61,12 +64,7 @@ package struct DestinationTable: Sendable, Equatable {
         }
     }
 
-    mutating func completeCheck(_ results: [NodeID: DestinationRecord.CheckResult], at now: Duration) {
-        for node in Set(records.keys).union(results.keys) {
-            records[node, default: DestinationRecord()].lastCheck = results[node] ?? .init()
-        }
-        checkedAt = now
-    }
+    mutating func note(_ roll: Roll, at now: Duration) { (self.roll, checkedAt) = (roll, now) }
 
     /// The peers that may have started since the last call.
     mutating func takeRestarted() -> Set<NodeID> {

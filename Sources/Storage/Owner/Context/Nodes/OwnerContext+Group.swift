@@ -7,7 +7,7 @@ extension OwnerContext {
     }
 
     /// Whether this process has completed a liveness check.
-    var hasCalledRoll: Bool { destinations.table.checkedAt != nil }
+    var hasCalledRoll: Bool { destinations.table.lastCheck() != nil }
 
     /// The nodes that are shown the custody log. One that has cosigned before stays a witness.
     func witnesses() async throws(CatalogError) -> [NodeID] {

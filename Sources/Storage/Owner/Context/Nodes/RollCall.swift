@@ -1,36 +1,5 @@
 import QuloudCore
 
-/// Who answered a look around.
-package struct Roll: Sendable, Equatable {
-    package var present: Set<NodeID> = []
-    /// Nodes that hold chunks of this owner and did not answer, with their silences as they are now.
-    package var silent: [NodeID: Silence] = [:]
-    /// Those of them that were given up now, with how many replicas.
-    package var givenUp: [NodeID: Int] = [:]
-    /// Nodes that hold chunks and speak another protocol. They are not silent, and never given up by themselves.
-    package var incompatible: Set<NodeID> = []
-    /// Holders that could not be asked, because the broker is away and they have no link. Nothing is recorded of them.
-    package var unasked: Set<NodeID> = []
-    /// Holders that answered that their stores do not work. They count as silent.
-    package var unusable: Set<NodeID> = []
-    /// Those that answered, hold something and whose clocks are off: by how much they are ahead.
-    package var clocksOff: [NodeID: Duration] = [:]
-    /// Of those that answered, have something of this owner's and want it moved away.
-    package var leaving: [NodeID: LeaveNotice] = [:]
-}
-
-extension Roll {
-    /// The last complete one. Nodes that it gave up were reported then.
-    fileprivate init(_ table: DestinationTable, silences: [NodeID: Silence], clocksOff: [NodeID: Duration]) {
-        self.init(
-            present: table.nodes(where: \.lastCheck.isPresent),
-            silent: silences.filter { table[$0.key].lastCheck.isSilent },
-            incompatible: table.nodes { $0.lastCheck.isHolding && !$0.lastCheck.isPresent && !$0.lastCheck.isSilent },
-            unusable: table.nodes(where: \.isStoreUnusable),
-            clocksOff: clocksOff.filter { table[$0.key].lastCheck.isHolding }, leaving: table.leaving)
-    }
-}
-
 /// Looks around, and keeps count of the silence of nodes that hold something: one question to all, and one more to those that
 /// did not answer it. In a large network, it usually asks only the `HolderGroup`.
 package struct RollCall: Sendable {
@@ -53,11 +22,13 @@ package struct RollCall: Sendable {
 
     /// A roll that is at most so old, or a new one.
     func run(atMost age: Duration) async throws -> Roll {
-        let table = destinations.table
-        guard context.clock.finding != .unknown, let checkedAt = table.checkedAt, context.time.uptime - checkedAt <= age
+        guard context.clock.finding != .unknown,
+            var roll = destinations.table.lastCheck(since: context.time.uptime - age)
         else { return try await run() }
         try context.clock.check()
-        return Roll(table, silences: try await context.catalog.silences(), clocksOff: context.clock.off)
+        // They were reported then.
+        roll.givenUp = [:]
+        return roll
     }
 
     /// - Parameter others: nodes to wait for besides those that hold something.
@@ -72,7 +43,7 @@ package struct RollCall: Sendable {
         let before = try await context.holderGroup()
         let found = try await call(expected, of: before, asksEverybody: asksEverybody)
         var roll = Roll()
-        let watchers = before.isLarge ? before.holding.union(watching.subtracting(found.map(\.node))) : []
+        if before.isLarge { roll.watching = before.holding.union(watching.subtracting(found.map(\.node))) }
         roll.present = Set(found.map(\.node))
         if roll.present.isEmpty { try await compareClocks() }
         try context.clock.check()
@@ -108,7 +79,7 @@ package struct RollCall: Sendable {
         for (node, silence) in roll.silent where LossRule.isLost(silence, grace: context.settings.grace) {
             roll.givenUp[node] = try await giveUp(node)
         }
-        complete(roll, holding: holding, watchers: watchers)
+        destinations.update { $0.note(roll, at: context.time.uptime) }
         destinations.firstCheck.fulfil(.success(()))
         return roll
     }
@@ -123,19 +94,7 @@ package struct RollCall: Sendable {
         }
     }
 
-    private func complete(_ roll: Roll, holding: Set<NodeID>, watchers: Set<NodeID>) {
-        var results: [NodeID: DestinationRecord.CheckResult] = [:]
-        for node in roll.present.union(holding).union(watchers).union(roll.leaving.keys) {
-            results[node] = DestinationRecord.CheckResult(
-                isHolding: holding.contains(node), isPresent: roll.present.contains(node),
-                isSilent: roll.silent[node] != nil,
-                leaving: roll.leaving[node], isWatching: watchers.contains(node))
-        }
-        let now = context.time.uptime
-        destinations.update { $0.completeCheck(results, at: now) }
-    }
-
-    private var watching: Set<NodeID> { destinations.nodes(where: \.lastCheck.isWatching) }
+    private var watching: Set<NodeID> { destinations.table.lastCheck()?.watching ?? [] }
 
     private func call(
         _ expected: Set<NodeID>, of group: HolderGroup, asksEverybody: Bool

@@ -15,10 +15,13 @@ extension ChunkDownload {
         {
             return value
         }
-        if let value = try await askAgain() { return value }
+        for node in known where mayHaveIt(node) && !isSuspectedSlow(node) {
+            guard let timeout = try await retryTimeout(for: node) else { continue }
+            if let value = try await ask(node, within: timeout) { return value }
+        }
         if searches, let value = try await search(expecting: expected, within: usual) { return value }
         if let value = try await askBusy() { return value }
-        for node in known where isCounting(node) && isSuspectedSlow(node) && !refusing.contains(node) {
+        for node in known where isCounting(node) && isSuspectedSlow(node) && !hasRefused(node) {
             if let value = try await askSlow(node) { return value }
         }
         guard searches, networkError == nil else { return nil }
@@ -34,15 +37,6 @@ extension ChunkDownload {
     }
 
     private func isSuspectedSlow(_ node: NodeID) -> Bool { destinations[node].downloadWait.slowness == .suspected }
-
-    /// Asks each destination once more, for as long as the table allows.
-    private mutating func askAgain() async throws -> Value? {
-        for node in known where mayHaveIt(node) && !isSuspectedSlow(node) {
-            guard let timeout = try await retryTimeout(for: node) else { continue }
-            if let value = try await ask(node, within: timeout) { return value }
-        }
-        return nil
-    }
 
     /// nil if the destination is not worth asking now.
     private func retryTimeout(for node: NodeID) async throws -> Duration? {
@@ -76,7 +70,7 @@ extension ChunkDownload {
         for (answers, span) in rounds {
             do {
                 let found = try await locate(answers: answers, within: span)
-                let promising = found.filter { !refusing.contains($0) && !(isCounting($0) && isSuspectedSlow($0)) }
+                let promising = found.filter { !hasRefused($0) && !(isCounting($0) && isSuspectedSlow($0)) }
                 if let value = try await ask(located: promising) { return value }
             } catch let error as FabricError {
                 try Task.checkCancellation()

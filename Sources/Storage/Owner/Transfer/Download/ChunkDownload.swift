@@ -18,16 +18,9 @@ struct ChunkDownload<Value: Sendable> {
     private var replicas: [Replica]?
     /// The destinations that may have it, best first.
     private(set) var known: [NodeID] = []
-    /// Why each destination that was asked did not return it.
+    /// Why each destination that was asked did not return it the last time.
     private var failures: [NodeID: any Error] = [:]
-    /// Destinations that answered, and did not return it.
-    private(set) var refusing: Set<NodeID> = []
-    /// Those of them that could not read it just now.
-    private(set) var busy: Set<NodeID> = []
-    /// Own stores that were not open when their turn came.
-    private(set) var closed: Set<NodeID> = []
     private var metDamage = false
-    private var faults: [RetrievalFault] = []
     /// A holder without a link could not be asked, because the broker is away.
     var isIncomplete = false
     /// What keeps all peers from being asked. Own stores are asked all the same.
@@ -48,7 +41,23 @@ struct ChunkDownload<Value: Sendable> {
     private func isPeer(_ node: NodeID) -> Bool { destinations[node].kind.isPeer }
 
     /// An own store may have more than the catalog knows, until it says that it does not.
-    func mayHaveIt(_ node: NodeID) -> Bool { isPeer(node) ? isCounting(node) : !refusing.contains(node) }
+    func mayHaveIt(_ node: NodeID) -> Bool { isPeer(node) ? isCounting(node) : !hasRefused(node) }
+
+    /// Whether it answered, and did not return it.
+    func hasRefused(_ node: NodeID) -> Bool {
+        guard let error = failures[node] as? FabricError else { return failures[node] != nil }
+        return !error.isSilence && !error.isOfBroker
+    }
+
+    /// The destinations that could not read it just now.
+    var busy: Set<NodeID> { Set(failures.filter { $0.value as? RetrievalError == .busy }.keys) }
+
+    /// Own stores that were not open when their turn came.
+    var closed: Set<NodeID> {
+        context.stores.ids.filter { node in
+            failures[node].map { ($0 as? FabricError)?.kind == .nobody } ?? !known.contains(node)
+        }
+    }
 
     /// Whether the catalog counts on the destination for this chunk.
     func isCounting(_ node: NodeID) -> Bool { replicas?.contains { $0.node == node && $0.state.counts } == true }
@@ -67,7 +76,6 @@ struct ChunkDownload<Value: Sendable> {
     /// Asks the peers that the catalog names, and the own stores that were not asked yet.
     mutating func askKnown() async throws -> Value? {
         known = bestFirst(try await loadReplicas())
-        closed.formUnion(context.stores.ids.subtracting(known))
         for node in known where failures[node] == nil {
             if let value = try await askUnlessSilent(node) { return value }
         }
@@ -94,15 +102,13 @@ struct ChunkDownload<Value: Sendable> {
         var isSilent: Bool { destinations[node].downloadWait.isSilent(at: context.time.uptime) }
         guard !isSilent else { return nil }
         let timeout = destinations[node].firstDownloadTimeout
-        guard destinations[node].isOnTrial else { return try await ask(node, within: timeout) }
-        let (gate, bytes) = (destinations.trialGate(of: node), expectedBytes)
-        try await gate.enter(bytes)
-        guard destinations[node].isOnTrial else {
-            gate.leave(bytes)
-            return try await ask(node, within: timeout)
+        if destinations[node].isOnTrial {
+            let (gate, bytes) = (destinations.trialGate(of: node), expectedBytes)
+            try await gate.enter(bytes)
+            defer { gate.leave(bytes) }
+            if destinations[node].isOnTrial { return isSilent ? nil : try await ask(node, within: timeout) }
         }
-        defer { gate.leave(bytes) }
-        return isSilent ? nil : try await ask(node, within: timeout)
+        return try await ask(node, within: timeout)
     }
 
     var expectedBytes: Int { size > 0 ? size : Limits.sealedChunkSizeMax }
@@ -111,46 +117,35 @@ struct ChunkDownload<Value: Sendable> {
     mutating func ask(_ node: NodeID, within timeout: Duration) async throws -> Value? {
         guard networkError == nil || !isPeer(node) else { return nil }
         let start = context.time.uptime
-        let wasBusy = busy.remove(node) != nil
-        closed.remove(node)
+        let earlier = failures[node] as? RetrievalError
         do {
             let value = try await retrieve(from: node, within: timeout)
             destinations.apply(.delivered, to: node)
-            if wasBusy { destinations.apply(.recovered, to: node) }
+            if earlier == .busy { destinations.apply(.recovered, to: node) }
             return value
         } catch {
             try Task.checkCancellation()
             failures[node] = error
-            if let error = error as? FabricError, error.isOfBroker {
-                if await context.client.reachesOthersWithoutBroker() {
-                    isIncomplete = true
-                } else {
-                    networkError = error
-                }
-            } else if (error as? FabricError)?.kind == .nobody, !isPeer(node) {
-                closed.insert(node)
-            } else if (error as? FabricError)?.isSilence == true {
+            switch error {
+            case let error as FabricError where error.isOfBroker:
+                let leavesOthers = await context.client.reachesOthersWithoutBroker()
+                if leavesOthers { isIncomplete = true } else { networkError = error }
+            case let error as FabricError where error.isSilence:
                 destinations.apply(.download(.timedOut(after: context.time.uptime - start)), to: node)
-            } else {
-                try await note(refusal: error, by: node)
+            case let refusal as RetrievalError: try await note(refusal, by: node, isNews: refusal != earlier)
+            default: break
             }
             return nil
         }
     }
 
-    private mutating func note(refusal error: any Error, by node: NodeID) async throws(CatalogError) {
-        refusing.insert(node)
-        guard let refusal = error as? RetrievalError else { return }
+    private mutating func note(_ refusal: RetrievalError, by node: NodeID, isNews: Bool) async throws(CatalogError) {
         if refusal != .wrongBytes { destinations.apply(.download(.answered), to: node) }
         if refusal == .wrongBytes || refusal == .damaged { metDamage = true }
-        if refusal == .busy {
-            busy.insert(node)
-            destinations.apply(.busy(nil), to: node)
-        }
-        guard let replica = try await loadReplicas().first(where: { $0.node == node }),
-            let fault = RetrievalFault(replica, error), !faults.contains(fault)
+        if refusal == .busy { destinations.apply(.busy(nil), to: node) }
+        guard isNews, let replica = try await loadReplicas().first(where: { $0.node == node }),
+            let fault = RetrievalFault(replica, refusal)
         else { return }
-        faults.append(fault)
         context.faults.note(fault)
         // A restore goes on without its own notes.
         _ = try? await context.apply(verdicts: [fault.change(to: replica, context.terms)])

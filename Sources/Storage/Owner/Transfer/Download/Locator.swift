@@ -53,8 +53,14 @@ package struct Locator: Sendable {
         let awaited = context.destinations.nodes { $0.recovery == .awaited }
         // Answers to a broadcast bear no name, so whoever gave no receipt may only be slow.
         let unheard = awaited.subtracting(found.receipts.values.joined().map(\.receipt.node))
-        let late = try await unheard.sorted().concurrently { try await askAwaited($0, for: chunks) }
-        for more in late { found.add(more) }
+        let late = try await unheard.sorted().concurrently { node -> [ChunkID: SignedReceipt] in
+            do { return try await ask(node, for: chunks) } catch let error as FabricError where error.isSilence {
+                try Task.checkCancellation()
+                // The table remembers a holder that stays silent, and the recovery names it.
+                return [:]
+            }
+        }
+        for receipts in late { found.add(Found(receipts: receipts.mapValues { [$0] })) }
         return found
     }
 
@@ -66,16 +72,6 @@ package struct Locator: Sendable {
             for signed in try await ask(node, forPage: page) { receipts[signed.receipt.chunk] = signed }
         }
         return receipts
-    }
-
-    /// The table remembers a holder that stays silent, and the recovery names it.
-    private func askAwaited(_ node: NodeID, for chunks: [ChunkHandle]) async throws -> Found {
-        do {
-            return Found(receipts: try await ask(node, for: chunks).mapValues { [$0] })
-        } catch let error as FabricError where error.isSilence {
-            try Task.checkCancellation()
-            return Found()
-        }
     }
 
     private func ask(_ node: NodeID, forPage chunks: [ChunkHandle]) async throws -> [SignedReceipt] {
