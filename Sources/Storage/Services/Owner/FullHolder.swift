@@ -25,15 +25,6 @@ package struct FullHolder: Codable, Sendable, Equatable, NamedNode {
 }
 
 extension OwnerService {
-    /// For work that has ended with too few replicas: names the holders that had no space for them.
-    func warnOfFullHolders(_ observer: Observer) async throws {
-        let nodes = context.destinations.nodes { $0.kind.isPeer && $0.state == .full }
-        guard !nodes.isEmpty else { return }
-        let names = await peerNaming()
-        let (causes, hint) = try await DestinationsFull(nodes, in: context).words(naming: names)
-        observer(.note(Note(.placingBehind, "\(causes) (\(hint))")))
-    }
-
     /// From the holders' last answers to this process. Uses no network.
     package func fullHolders() async throws -> [FullHolder] {
         let holders = context.destinations.table.records.filter { $0.value.kind.isPeer && $0.value.freeBytes != nil }

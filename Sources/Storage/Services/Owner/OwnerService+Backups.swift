@@ -28,7 +28,6 @@ extension OwnerService {
                 }
             }
             try await relieveFullStores(observer)
-            if result.chunksBelowQuorum > 0 { try await warnOfFullHolders(observer) }
             return result
         } catch is BackupStopped {
             // It ends with all other work, so that it does not count as a failure.

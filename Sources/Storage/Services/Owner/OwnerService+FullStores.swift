@@ -41,6 +41,7 @@ extension OwnerService {
         async throws -> Bool
     {
         guard !stores.isEmpty else { return false }
+        try await awaitCatalogCheck(observer)
         let context = await workContext()
         do {
             return try await taking(.pruning, observer) { observer in
@@ -72,7 +73,7 @@ extension OwnerService {
         // store a head before its data.
         let isHeadDue = try await context.catalog.pendingReleases()[store.id] != nil
         if isHeadDue { try await filling.giveHistory(to: store) }
-        _ = try await prune.release(at: store.id)
+        try await prune.release(at: store.id)
         let freed = try await emptyTrash(of: store)
         if isHeadDue { try await filling.giveHistory(to: store) }
         guard freed > 0 else { return false }

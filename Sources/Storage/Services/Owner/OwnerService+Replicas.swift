@@ -41,7 +41,6 @@ extension OwnerService {
             }
         }
         try await relieveFullStores(observer)
-        if result.stillBelow > 0, !isRoutine { try await warnOfFullHolders(observer) }
         tell(result, took)
         return result
     }

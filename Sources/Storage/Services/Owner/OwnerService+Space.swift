@@ -47,10 +47,7 @@ extension OwnerService {
     package func prune(
         isDry: Bool, dropsUnfinished: Bool = false, observer: @escaping Observer
     ) async throws -> PruneResult {
-        if context.releaseLock.isSuspended.value {
-            observer(.note(Note(.workWaits, "waiting for the check of the catalog to finish")))
-            try await context.releaseLock.isSuspended.wait { !$0 }
-        }
+        try await awaitCatalogCheck(observer)
         let (result, took) = try await timed {
             try await taking(.pruning, observer) { _ in
                 try await history.watching {
@@ -63,6 +60,13 @@ extension OwnerService {
         tell(result, took)
         try await relieveFullStores(observer)
         return result
+    }
+
+    /// Nothing is dropped on the word of a catalog that may be damaged.
+    func awaitCatalogCheck(_ observer: Observer) async throws {
+        guard context.releaseLock.isSuspended.value else { return }
+        observer(.note(Note(.workWaits, "waiting for the check of the catalog to finish")))
+        try await context.releaseLock.isSuspended.wait { !$0 }
     }
 
     /// Asks holders to let go of what nobody wants any more.

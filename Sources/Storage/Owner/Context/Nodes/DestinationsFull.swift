@@ -6,6 +6,8 @@ package struct SpaceShortage: Sendable, Equatable {
     package var kind: DestinationKind
     /// Nil if it does not say, as holders up to version 0.4 do not.
     package var limit: SpaceLimit?
+    /// A holder whose store does not work announces no space either.
+    package var trouble: String?
     /// Pruned data that it still stores, so that another prune would free nothing.
     package var prunedBytes: Int64?
     /// An own disk that other programs need too.
@@ -19,6 +21,9 @@ package struct SpaceShortage: Sendable, Equatable {
     package var partial: SnapshotID?
 
     package init(_ kind: DestinationKind, limit: SpaceLimit?) { (self.kind, self.limit) = (kind, limit) }
+
+    /// Completes "NAME is".
+    package var state: String { trouble ?? "full\(explanation)" }
 
     /// Completes "NAME is full"; empty if the cause is unknown.
     package var explanation: String {
@@ -37,6 +42,7 @@ package struct SpaceShortage: Sendable, Equatable {
     }
 
     package var hint: String {
+        guard trouble == nil else { return "run `quloud status` on that machine, or ask its administrator to" }
         guard !isExport else { return "free some space on the disk, or export to a larger one" }
         return switch kind {
         case .stranger:
@@ -81,6 +87,14 @@ package struct SpaceShortage: Sendable, Equatable {
     }
 }
 
+extension StoreState {
+    /// Completes "NAME is"; nil while the store works.
+    var trouble: String? {
+        guard condition != .working else { return nil }
+        return (condition == .readOnly ? "read-only" : "unusable") + (fault.map { ": \($0.text)" } ?? "")
+    }
+}
+
 extension OwnStore {
     /// The space that ordinary uploads leave free on a disk.
     package static func reserve(sharesDisk: Bool) -> Int64 { sharesDisk ? 1 << 30 : 64 << 20 }
@@ -90,7 +104,7 @@ extension KnownStore {
     /// For a write that the disk or the bucket itself has refused.
     package var noSpaceFailure: Failure {
         let shortage = shortage(.disk)
-        return Failure(.partly, "store \(store.name) is full\(shortage.explanation)", hint: shortage.hint)
+        return Failure(.partly, "store \(store.name) is \(shortage.state)", hint: shortage.hint)
     }
 
     fileprivate func shortage(_ limit: SpaceLimit) -> SpaceShortage {
@@ -125,7 +139,7 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
     package let shortages: [NodeID: SpaceShortage]
 
     /// Asks them why, since a refusal does not say.
-    package init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
+    init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
         let profiles = await Greeting(context).ask(nodes.sorted())
         try await StoreCheck(context).record(
             profiles.filter { context.destinations[$0.key].kind.isPeer && $0.value.worksWith(.own) })
@@ -133,26 +147,22 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
         for node in nodes {
             labels[node] = context.stores[node]?.store.name ?? context.destinations[node].label
             shortages[node] = try await context.shortage(at: node, limit: profiles[node]?.store.limit)
+            shortages[node]?.trouble = profiles[node]?.store.trouble
         }
         (self.labels, self.shortages) = (labels, shortages)
     }
 
     package func explain(naming name: (NodeID) -> String?) -> Failure {
-        let (causes, hint) = words(naming: name)
-        let start = shortages.values.contains(where: \.kind.isPeer) ? "cannot store the data: " : ""
-        return Failure(.partly, start + causes, hint: hint)
-    }
-
-    package func words(naming name: (NodeID) -> String?) -> (causes: String, hint: String) {
         let named = shortages.map { node, shortage in
             let label = labels[node] ?? ""
             let names = shortage.kind.isPeer ? Self.names(of: [node: label], name) : ["store \(label)"]
             return (name: names.joined(), shortage: shortage)
         }.sorted { $0.name < $1.name }
-        let causes = named.map { "\($0.name) is full\($0.shortage.explanation)" }.joined(separator: "; ")
+        let causes = named.map { "\($0.name) is \($0.shortage.state)" }.joined(separator: "; ")
         let hints = Dictionary(grouping: named, by: \.shortage.hint).map { hint, alike in
             alike.count == named.count ? hint : "\(alike.map(\.name).joined(separator: ", ")): \(hint)"
         }
-        return (causes, hints.sorted().joined(separator: ". "))
+        let start = named.contains(where: \.shortage.kind.isPeer) ? "cannot store the data: " : ""
+        return Failure(.partly, start + causes, hint: hints.sorted().joined(separator: ". "))
     }
 }

@@ -13,7 +13,7 @@ package enum PruneError: Error, Sendable, Equatable {
     /// Snapshots whose manifests nobody has given back since a recovery: what they need is not known.
     case unlearnt(Int)
     /// Too few nodes keep the head that tells what was forgotten: a recovery might miss the others' chunks.
-    case headUnkept(by: Int, wanted: Int)
+    case headUnkept(by: Int, wanted: Int, labels: [NodeID: String], states: [NodeID: String])
     /// A later version wrote a record, which may need chunks that look unused.
     case unknownRecord(String)
 }
@@ -23,7 +23,6 @@ package enum PruneError: Error, Sendable, Equatable {
 package struct Prune: Sendable {
     private let context: OwnerContext
     private let running: Set<String>
-    private static let batch = 512
 
     /// - Parameter running: the keys of the series whose backups are between two slices.
     package init(_ context: OwnerContext, running: Set<String> = []) {
@@ -43,21 +42,20 @@ package struct Prune: Sendable {
         try await wanted.addHistory()
         try await addUnfinished(to: &wanted, isDry: isDry, dropsStopped: dropsUnfinished)
         var result = PruneResult()
-        var position = 0
-        while true {
-            try Task.checkCancellation()
-            let page =
-                dropsUnfinished
-                ? try await context.catalog.allChunks(numberedAfter: position, limit: Self.batch)
-                : try await context.catalog.chunks(numberedAfter: position, limit: Self.batch)
-            guard let last = page.last else { break }
-            position = last.number
-            let unwanted = page.filter { !wanted.contains($0.number) }
-            guard !unwanted.isEmpty else { continue }
-            try await count(unwanted, into: &result)
-            if !isDry { try await context.catalog.letGo(unwanted.map(\.id)) }
+        for try await page in context.catalog.settledPages() {
+            try await prune(page.filter { !wanted.contains($0.number) }, isDry: isDry, into: &result)
         }
-        if !dropsUnfinished { try await pruneBatches(after: position, besides: wanted, isDry: isDry, into: &result) }
+        // Later chunks may be an interrupted backup's, but not those of event batches. A node that only keeps logs would
+        // otherwise never release what it has trimmed or re-encrypted.
+        let batches = dropsUnfinished ? [] : try await chunksOfBatches()
+        if dropsUnfinished || !batches.isEmpty {
+            for try await page in context.catalog.unfinishedPages() {
+                let unwanted = page.filter {
+                    (dropsUnfinished || batches.contains($0.id)) && !wanted.contains($0.number)
+                }
+                try await prune(unwanted, isDry: isDry, into: &result)
+            }
+        }
         if dropsUnfinished, !isDry {
             for node in try await context.catalog.pendingReleases().keys.sorted() {
                 try await context.catalog.hastenReleases(at: node)
@@ -75,28 +73,12 @@ package struct Prune: Sendable {
         try await HistoryGuard(context).check()
     }
 
-    /// Chunks that came after the newest snapshot may be an interrupted backup's, but not those of event batches. A node
-    /// that only keeps logs would otherwise never release what it has trimmed or re-encrypted.
-    private func pruneBatches(
-        after start: Int, besides wanted: WantedChunks, isDry: Bool, into result: inout PruneResult
-    )
-        async throws
-    {
+    private func chunksOfBatches() async throws -> Set<ChunkID> {
         var batches: Set<ChunkID> = []
         for log in try await context.catalog.subjects(of: .logBatch) {
             batches.formUnion(try await context.catalog.entries(.logBatch, about: log).flatMap(\.chunks).map(\.id))
         }
-        var position = start
-        while !batches.isEmpty {
-            try Task.checkCancellation()
-            let page = try await context.catalog.unfinishedChunks(numberedAfter: position, limit: Self.batch)
-            guard let last = page.last else { return }
-            position = last.number
-            let unwanted = page.filter { batches.contains($0.id) && !wanted.contains($0.number) }
-            guard !unwanted.isEmpty else { continue }
-            try await count(unwanted, into: &result)
-            if !isDry { try await context.catalog.letGo(unwanted.map(\.id)) }
-        }
+        return batches
     }
 
     private func addUnfinished(to wanted: inout WantedChunks, isDry: Bool, dropsStopped: Bool) async throws {
@@ -120,12 +102,25 @@ package struct Prune: Sendable {
 
     /// An older head leads to chunks that go now.
     private func spread(_ head: HeadRecord) async throws {
-        let copies = try await HeadKeeper(context).spread(head).kept.count
-        let wanted = min(context.settings.copies, try await context.holdingNodes().count)
-        guard copies >= wanted else { throw PruneError.headUnkept(by: copies, wanted: wanted) }
+        let copies = try await HeadKeeper(context).spread(head)
+        let holding = try await context.holdingNodes()
+        let wanted = min(context.settings.copies, holding.count)
+        guard copies.kept.count < wanted else { return }
+        let lacking = holding.subtracting(copies.kept)
+        let profiles = await Greeting(context).ask(lacking.sorted())
+        var (labels, states) = ([NodeID: String](), [NodeID: String]())
+        for node in try await context.catalog.nodes() where lacking.contains(node.id) {
+            let store = profiles[node.id]?.store
+            labels[node.id] = node.label
+            states[node.id] =
+                store.map { $0.trouble ?? ($0.limit == .disk ? "full" : "online, but has not stored it") } ?? "offline"
+        }
+        throw PruneError.headUnkept(by: copies.kept.count, wanted: wanted, labels: labels, states: states)
     }
 
-    private func count(_ chunks: [NumberedChunk], into result: inout PruneResult) async throws(CatalogError) {
+    private func prune(_ chunks: [NumberedChunk], isDry: Bool, into result: inout PruneResult) async throws {
+        try Task.checkCancellation()
+        guard !chunks.isEmpty else { return }
         result.chunks += chunks.count
         result.bytes += chunks.reduce(0) { $0 + Int64($1.sealedSize) }
         let pieces = try await context.catalog.pieces(of: chunks.map(\.id)).values.joined()
@@ -137,26 +132,44 @@ package struct Prune: Sendable {
                 result.byNode[replica.node, default: PendingReleases()].bytes += Int64(size)
             }
         }
+        if !isDry { try await context.catalog.letGo(chunks.map(\.id)) }
     }
 }
 
-extension PruneError: ExplainedError {
-    package var failure: Failure {
+extension ReleaseCatalog {
+    /// The chunks up to the newest snapshot.
+    func settledPages() -> Pages<NumberedChunk, CatalogError> {
+        Pages { (last) async throws(CatalogError) in try await chunks(numberedAfter: last?.number ?? 0, limit: 512) }
+    }
+
+    /// Those that came after it.
+    func unfinishedPages() -> Pages<NumberedChunk, CatalogError> {
+        Pages { (last) async throws(CatalogError) in
+            try await unfinishedChunks(numberedAfter: last?.number ?? 0, limit: 512)
+        }
+    }
+}
+
+extension PruneError: PeerError {
+    package func explain(naming name: (NodeID) -> String?) -> Failure {
         switch self {
-        case .unknownRecord(let name): .needsNewerVersion("pruning a history with a \"\(name)\" record")
+        case .unknownRecord(let record): return .needsNewerVersion("pruning a history with a \"\(record)\" record")
         case .unlearnt(let count):
-            Failure(
+            return Failure(
                 .partly,
                 "cannot prune: \(Wording.count(count, "snapshot has", "snapshots have")) not been fully "
                     + "recovered yet; nothing was deleted",
                 hint: "start the holders that store their file lists and run `quloud repair`, or forget those snapshots"
             )
-        case .headUnkept(let copies, let wanted):
-            Failure(
+        case .headUnkept(let copies, let wanted, let labels, let states):
+            let causes = states.map { "\(Self.names(of: [$0: labels[$0] ?? ""], name).joined()) is \($1)" }
+            return Failure(
                 .partly,
-                "cannot prune: the newest catalog head is on only \(copies) of "
-                    + "\(Wording.count(wanted, "holder")); nothing was deleted",
-                hint: "start more holders, or free some space on one whose disk is full, and prune again")
+                "cannot prune: the newest catalog head is on only \(copies) of \(Wording.count(wanted, "holder")) "
+                    + "(\(causes.sorted().joined(separator: "; "))); nothing was deleted",
+                hint: states.values.allSatisfy { $0 == "offline" }
+                    ? "prune again when more holders are online"
+                    : "run `quloud status` on those machines, and prune again when they are online and have space")
         }
     }
 }

@@ -6,7 +6,6 @@ package struct StorePrune: Sendable {
     private let context: OwnerContext
     private let wanted: WantedChunks
     private let lastUnneeded: Int
-    private static let batch = 512
 
     /// - Parameters:
     ///   - running: as for `Prune`.
@@ -25,13 +24,8 @@ package struct StorePrune: Sendable {
 
     /// Has the catalog count the store's unneeded copies among its pending releases.
     package func dropCopies(at store: NodeID) async throws {
-        var position = 0
-        while position < lastUnneeded {
-            try Task.checkCancellation()
-            let page = try await context.catalog.allChunks(numberedAfter: position, limit: Self.batch)
-            guard let last = page.last else { return }
-            position = last.number
-            try await dropContent(unneeded(in: page), at: store)
+        for pages in [context.catalog.settledPages(), context.catalog.unfinishedPages()] {
+            for try await page in pages { try await dropContent(unneeded(in: page), at: store) }
         }
         // Old lists alone are not worth giving the store a head before its data.
         if try await context.catalog.pendingReleases()[store] != nil { try await dropMetadata(at: store) }
@@ -39,14 +33,13 @@ package struct StorePrune: Sendable {
 
     /// Sends the store its pending releases, also before it has the newest head: that head may need their space. A
     /// recovery from the store then finds forgotten snapshots incomplete, and the others whole.
-    /// - Returns: how many copies it released.
-    package func release(at store: NodeID) async throws -> Int {
+    package func release(at store: NodeID) async throws {
         guard try await context.catalog.pendingReleases()[store] != nil, let list = try await list(at: store) else {
-            return 0
+            return
         }
         try await context.catalog.hastenReleases(at: store)
         let shortage = ReleaseChunks.Shortage(wanted: wanted, list: list)
-        return try await ReleaseChunks(context, for: shortage).release(at: store).released
+        _ = try await ReleaseChunks(context, for: shortage).release(at: store)
     }
 
     /// The chunks of the snapshot list that the store's own head leads to. Nil if it does not answer, or its head is
@@ -71,10 +64,7 @@ package struct StorePrune: Sendable {
         for backup in try await context.observed(UnfinishedBackup.self).values {
             kept.formUnion(backup.parts.joined().map(\.id))
         }
-        let pages = Pages { [context] (last: NumberedChunk?) async throws(CatalogError) in
-            try await context.catalog.chunks(numberedAfter: last?.number ?? 0, limit: Self.batch)
-        }
-        for try await page in pages {
+        for try await page in context.catalog.settledPages() {
             try Task.checkCancellation()
             let candidates = unneeded(in: page).filter { !kept.contains($0) }
             guard !candidates.isEmpty else { continue }
@@ -88,6 +78,7 @@ package struct StorePrune: Sendable {
     }
 
     private func dropContent(_ unneeded: [ChunkID], at store: NodeID) async throws {
+        try Task.checkCancellation()
         guard !unneeded.isEmpty else { return }
         let replicas = try await context.catalog.replicas(of: unneeded)
         let chunks = try await context.catalog.chunks(unneeded)
@@ -129,13 +120,5 @@ package struct RetriedWork: Sendable {
             if let stamp = file.stamp, await saves(SystemPath().appending(file.path), stamp) { resumed.append(file) }
         }
         return resumed
-    }
-}
-
-extension ReleaseCatalog {
-    /// Those of snapshots first, then the unfinished ones.
-    func allChunks(numberedAfter number: Int, limit: Int) async throws(CatalogError) -> [NumberedChunk] {
-        let settled = try await chunks(numberedAfter: number, limit: limit)
-        return settled.isEmpty ? try await unfinishedChunks(numberedAfter: number, limit: limit) : settled
     }
 }
