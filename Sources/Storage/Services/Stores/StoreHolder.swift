@@ -16,7 +16,8 @@ final class StoreHolder: AttachedStore {
     private let reserve: Int64
     private let reserveUsers = Latest(0)
 
-    private static let leastReserve: Int64 = 4 << 20
+    /// Enough for a head. More would keep the list out of the space that a small prune has freed.
+    private static let leastReserve: Int64 = 1 << 20
 
     /// - Parameter sharesDisk: other programs need its disk, so more of it is kept free.
     init(
