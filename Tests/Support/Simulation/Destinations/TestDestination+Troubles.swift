@@ -11,6 +11,8 @@ extension TestDestination {
     private static let spinUp: Duration = .seconds(12)
     private static let slowCall: Duration = .seconds(15)
     private static let slowMessage: Duration = .seconds(4)
+    /// It misses the 0.7 s for which everybody is heard. A peer that takes over 3.7 s counts as offline.
+    private static let slowAnnouncement: Duration = .seconds(1.5)
     private static let forbidden = BlobStoreError(
         .absent, "HTTP 403 AccessDenied; check the key, its permissions and the bucket's quota", cause: .refused)
     private static let unconnected = BlobStoreError(
@@ -189,8 +191,8 @@ extension TestDestination {
                 return .delay(Self.slowMessage)
             }
             return { [network] in network.links.network.intercept { _ in .pass } }
-        case .announcement: return delayAnswers(to: .announce)
-        case .head: return route.isStore ? delayCalls(reading: .head) : delayAnswers(to: .head)
+        case .announcement: return delayAnswers(to: .announce, by: Self.slowAnnouncement)
+        case .head: return route.isStore ? delayCalls(reading: .head) : delayAnswers(to: .head, by: Self.slowMessage)
         case .hostList:
             network.hostFault.set(.slow(Self.slowMessage))
             return { [network] in network.hostFault.set(nil) }
@@ -206,8 +208,8 @@ extension TestDestination {
         strike { Self.reads(file, $0) ? .delay(Self.slowCall) : nil }
     }
 
-    private func delayAnswers(to kind: QuestionKind) -> Remedy {
-        network.intercept { [id] in $0.kind == .answer(kind) && $0.node == id ? .delay(Self.slowMessage) : .pass }
+    private func delayAnswers(to kind: QuestionKind, by delay: Duration) -> Remedy {
+        network.intercept { [id] in $0.kind == .answer(kind) && $0.node == id ? .delay(delay) : .pass }
         return { [network] in network.intercept { _ in .pass } }
     }
 }
