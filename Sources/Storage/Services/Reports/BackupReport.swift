@@ -78,15 +78,6 @@ package struct FullHoldersReport: Codable, Sendable, Equatable {
     package init(problem: String, hint: String) { (self.problem, self.hint) = (problem, hint) }
 }
 
-extension OwnerService {
-    func fullHoldersReport() async throws -> FullHoldersReport? {
-        guard let full = try await context.fullPeers() else { return nil }
-        let failure = explain(full)
-        let problem = String(failure.message.trimmingPrefix("cannot store the data: "))
-        return FullHoldersReport(problem: problem, hint: failure.hint ?? "")
-    }
-}
-
 extension BackupReport {
     init(_ result: BackupResult, summary: CatalogSummary, settings: OwnerSettings, took: Duration) {
         let progress = result.progress

@@ -182,6 +182,13 @@ extension OwnerService {
         return report
     }
 
+    func fullHoldersReport() async throws -> FullHoldersReport? {
+        guard let full = try await context.fullPeers() else { return nil }
+        let failure = explain(full)
+        let problem = String(failure.message.trimmingPrefix("cannot store the data: "))
+        return FullHoldersReport(problem: problem, hint: failure.hint ?? "")
+    }
+
     /// Keeps the failure of a backup without a set until it succeeds again. A first attempt has no backup to fall behind.
     fileprivate func recordingFailure(of series: Series, _ work: () async throws -> BackupReport) async throws
         -> BackupReport
