@@ -296,8 +296,10 @@ struct DestinationTableTests {
         #expect(!isDue(after: 600) && isDue(after: 600, uptime: 500) && isDue(after: 1, version: "2"))
         let restarted = [subject.table.takeRestarted(), subject.table.takeRestarted()]
         #expect(restarted == [[subject.node], []])
-        subject.apply(.greetingOutdated)
-        #expect(isDue(after: 1))
+        subject.apply(.incompatible, .passedCheck(isChallenge: true))
+        #expect(isDue(after: 1) && subject.record.state == .refused)
+        subject.apply(.announced(subject.announcement(), as: .member, askedAt: subject.now))
+        #expect(subject.record.state == .ready)
     }
 
     @Test func routineChecksAddUpUntilTheyAreSaved() {

@@ -50,8 +50,8 @@ package enum DestinationEvent: Sendable {
     /// It described itself, in answer to a request that was sent at `askedAt`.
     case announced(Announcement, as: DestinationKind, askedAt: Duration)
     case greeted(version: String, isAnswered: Bool, askedAt: Duration)
-    /// It may have been replaced by another version, so the next announcement calls for a greeting.
-    case greetingOutdated
+    /// It answered a greeting in another protocol. Its next announcement ends that, and calls for a greeting.
+    case incompatible
     /// It said whether its store works.
     case reportedStore(StoreState)
     /// It answered a liveness check or a challenge, or a look at an own store found it working. For peers, only

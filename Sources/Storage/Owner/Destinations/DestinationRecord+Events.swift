@@ -49,7 +49,7 @@ extension DestinationRecord {
             greeting = GreetingRecord(
                 version: version, at: askedAt, misses: isAnswered ? 0 : (greeting?.misses ?? 0) + 1)
             mayHaveRestarted = true
-        case .greetingOutdated: greeting = nil
+        case .incompatible: (isIncompatible, greeting) = (true, nil)
         case .reportedStore(let state): reportedStore = state
         case .passedCheck(let isChallenge):
             missedAt = nil
@@ -121,7 +121,7 @@ extension DestinationRecord {
     }
 
     private mutating func note(_ announcement: Announcement, askedAt: Duration, at time: DestinationTime) {
-        label = announcement.label
+        (label, isIncompatible) = (announcement.label, false)
         if let removal = removedAt, removal < askedAt { removedAt = nil }
         // Uploads begin while answers are still being collected, so a refusal can be newer than the announcement.
         let free = refusedAt.map { $0 > askedAt } == true ? 0 : announcement.freeBytes

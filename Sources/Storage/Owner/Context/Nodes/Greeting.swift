@@ -46,7 +46,7 @@ struct Greeting: Sendable {
         let answers = await ask(unheard.sorted())
         try await StoreCheck(context).record(answers)
         let incompatible = Set(answers.filter { !$0.value.worksWith(.own) }.keys)
-        context.destinations.apply(.greetingOutdated, to: incompatible)
+        context.destinations.apply(.incompatible, to: incompatible)
         return incompatible
     }
 

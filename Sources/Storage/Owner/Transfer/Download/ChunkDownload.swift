@@ -200,7 +200,9 @@ struct ChunkDownload<Value: Sendable> {
     private func reason(of node: NodeID) -> String {
         let (name, record) = (context.name(of: node), destinations[node])
         // A store that is at fault says why; its holder only says that it cannot read.
-        if !isPeer(node), !record.answersPromptly, let cause = record.cause { return "\(name): \(cause.message)" }
+        let knowsBetter = isPeer(node) ? record.state == .refused : !record.answersPromptly
+        if knowsBetter, let cause = record.cause { return "\(name): \(cause.message)" }
+        if record.isIncompatible { return "\(name) runs an incompatible version" }
         guard let error = failures[node] else {
             return "\(name) \(record.state == .away ? "is offline" : "does not respond")"
         }
@@ -214,8 +216,7 @@ struct ChunkDownload<Value: Sendable> {
             }
             return "\(name) could not read it, and its store is unusable: \(fault.text)"
         case let error as FabricError where error.kind == .timeout: return "\(name) does not respond"
-        // A stranger may also be out of reach because the broker keeps this node away from it.
-        case let error as FabricError where error.kind == .nobody && record.kind == .member: return "\(name) is offline"
+        case let error as FabricError where error.kind == .nobody && isPeer(node): return "\(name) is offline"
         case let error as FabricError: return "\(name): \(error.description)"
         default: return "\(name): \(Failure(explaining: error).message)"
         }
