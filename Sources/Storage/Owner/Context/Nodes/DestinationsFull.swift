@@ -155,8 +155,13 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
     package func explain(naming name: (NodeID) -> String?) -> Failure {
         let named = shortages.map { node, shortage in
             let label = labels[node] ?? ""
-            let names = shortage.kind.isPeer ? Self.names(of: [node: label], name) : ["store \(label)"]
-            return (name: names.joined(), shortage: shortage)
+            let called =
+                switch shortage.kind {
+                case .member: Self.names(of: [node: label], name).joined()
+                case .stranger: Strangers.namePrefix + node.short
+                case .disk, .bucket: "store \(label)"
+                }
+            return (name: called, shortage: shortage)
         }.sorted { $0.name < $1.name }
         let causes = named.map { "\($0.name) is \($0.shortage.state)" }.joined(separator: "; ")
         let hints = Dictionary(grouping: named, by: \.shortage.hint).map { hint, alike in
