@@ -199,10 +199,10 @@ struct ChunkDownload<Value: Sendable> {
     /// Why a destination did not return the chunk.
     private func reason(of node: NodeID) -> String {
         let (name, record) = (context.name(of: node), destinations[node])
+        if record.isIncompatible { return "\(name) uses an incompatible protocol" }
         // A store that is at fault says why; its holder only says that it cannot read.
         let knowsBetter = isPeer(node) ? record.state == .refused : !record.answersPromptly
         if knowsBetter, let cause = record.cause { return "\(name): \(cause.message)" }
-        if record.isIncompatible { return "\(name) runs an incompatible version" }
         guard let error = failures[node] else {
             return "\(name) \(record.state == .away ? "is offline" : "does not respond")"
         }
