@@ -65,13 +65,13 @@ package struct BackupReport: Codable, Sendable, Equatable {
     package var isOnlyInStores: Bool?
     /// Why the peers got nothing, or only a part, while own stores went on.
     package var peerProblem: String?
-    /// The holders that had no space for some of it; nil if there were none.
-    package var fullHolders: FullHoldersReport?
+    /// The holders that were online and could not take all of it; nil if there were none.
+    package var leftOutHolders: LeftOutHolders?
 }
 
-/// Holders that were left out of an upload for lack of space.
-package struct FullHoldersReport: Codable, Sendable, Equatable {
-    /// Names each, with the limit that it has reached.
+/// Holders that were left out of an upload, because they are full or cannot write.
+package struct LeftOutHolders: Codable, Sendable, Equatable {
+    /// Names each, with its cause.
     package var problem: String
     package var hint: String
 

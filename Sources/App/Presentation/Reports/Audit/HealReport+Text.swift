@@ -72,7 +72,7 @@ extension HealReport {
         if stillBelow > 0 {
             let chunks = HumanText.count(stillBelow, "chunk still has", "chunks still have")
             let cause = HumanText.tooFewHolders(
-                offline: offlineHolders ?? [], unusable: unusableHolders, full: fullHolders)
+                offline: offlineHolders ?? [], unusable: unusableHolders, leftOut: leftOutHolders)
             messages.append("\(chunks) too few replicas: \(cause)")
         }
         return Failure(
@@ -86,7 +86,7 @@ extension HealReport {
 
     private var replicaHint: String {
         if let first = unusableHolders?.first { return offlineHint(first, of: 1, unusable: unusableHolders) }
-        return fullHolders?.hint
+        return leftOutHolders?.hint
             ?? "add a holder with free space, or bring one back online, and the running node will upload the rest"
     }
 }

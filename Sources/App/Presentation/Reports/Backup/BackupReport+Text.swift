@@ -113,7 +113,7 @@ extension BackupReport {
         }
         if let peerProblem {
             let start = "the snapshot is only in own stores"
-            if let fullHolders { return ("\(start): \(SafeText.line(fullHolders.problem))", fullHolders.hint) }
+            if let leftOutHolders { return ("\(start): \(SafeText.line(leftOutHolders.problem))", leftOutHolders.hint) }
             let upload = "the running node uploads it once holders are back"
             guard let first = offline.first else { return ("\(start): \(peerProblem)", upload) }
             return (
@@ -165,14 +165,14 @@ extension BackupReport {
     private var tooFewPeers: (message: String, hint: String) {
         let offline = offlineHolders ?? []
         let stored = isInPieces ? "not all pieces stored" : "\(copiesOfQuorum) stored"
-        let cause = HumanText.tooFewHolders(offline: offline, unusable: unusableHolders, full: fullHolders)
+        let cause = HumanText.tooFewHolders(offline: offline, unusable: unusableHolders, leftOut: leftOutHolders)
         let message = "\(stored); \(cause) (\(HumanText.count(chunksBelowQuorum, "chunk")) affected)"
         let state = (spareHolders ?? -1) >= 0 ? "the snapshot can be restored; " : ""
         let upload = "and the running node will upload the rest"
         guard offline.isEmpty else {
             return (message, "\(state)bring \(offline.count == 1 ? "that holder" : "them") back online, \(upload)")
         }
-        if let fullHolders { return (message, state + fullHolders.hint) }
+        if let leftOutHolders { return (message, state + leftOutHolders.hint) }
         let enough = HumanText.count(fewestReplicas, "replica is", "replicas are")
         let alternative =
             isInPieces
@@ -184,8 +184,11 @@ extension BackupReport {
 
 extension HumanText {
     /// Why chunks got fewer replicas than they should have.
-    static func tooFewHolders(offline names: [String], unusable: [String]?, full: FullHoldersReport?) -> String {
-        let causes = [names.isEmpty ? nil : offline(names, unusable: unusable), full.map { SafeText.line($0.problem) }]
+    static func tooFewHolders(offline names: [String], unusable: [String]?, leftOut: LeftOutHolders?) -> String {
+        let causes = [
+            names.isEmpty && unusable?.first == nil ? nil : offline(names, unusable: unusable),
+            leftOut.map { SafeText.line($0.problem) },
+        ]
         let known = causes.compactMap(\.self)
         return known.isEmpty ? "no other holder could store more" : known.joined(separator: "; ")
     }

@@ -96,10 +96,15 @@ actor CandidateSearch {
             }
         }
         let online = Set(answered.map(\.node))
-        let holding: Set<NodeID> = (try? await context.holdingNodes()) ?? []
-        let known: [KnownNode] = (try? await context.catalog.nodes()) ?? []
-        for node in known where holding.contains(node.id) && !online.contains(node.id) {
-            if target.admits(node.id) { error.offline[node.id] = node.label }
+        let missing = ((try? await context.holdingNodes()) ?? []).subtracting(online).filter(target.admits)
+        let known = (try? await context.catalog.summary().byNode) ?? []
+        for holder in known where missing.contains(holder.node.id) {
+            let node = holder.node
+            if holder.isIncompatible {
+                error.incompatible[node.id] = node.label
+            } else {
+                error.offline[node.id] = node.label
+            }
         }
         return error
     }

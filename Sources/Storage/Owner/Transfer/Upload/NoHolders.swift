@@ -8,6 +8,8 @@ package struct NoHolders: Error, Sendable {
     var draining: [NodeID: String] = [:]
     /// Holders that answered, but whose clocks differ from this machine's.
     var outOfSync: [NodeID: String] = [:]
+    /// Holders of this owner's data that speak another protocol.
+    var incompatible: [NodeID: String] = [:]
 }
 
 /// Too few are there for pieces to bring anything back.
@@ -29,7 +31,7 @@ extension TooFewHolders: ExplainedError {
 extension NoHolders: PeerError {
     package func explain(naming name: (NodeID) -> String?) -> Failure {
         let away = Self.names(of: offline, name)
-        if draining.isEmpty, outOfSync.isEmpty {
+        if draining.isEmpty, outOfSync.isEmpty, incompatible.isEmpty {
             let who = away.isEmpty ? "" : " (offline: \(away.sorted().joined(separator: ", ")))"
             return Failure(
                 .partly, "no holder is online to accept data\(who); nothing was stored",
@@ -44,6 +46,10 @@ extension NoHolders: PeerError {
         if !outOfSync.isEmpty {
             reasons.append("\(Wording.subject(Self.names(of: outOfSync, name))) out of sync with this machine's clock")
             hints.append("correct the wrong clock with `timedatectl set-ntp true`")
+        }
+        if !incompatible.isEmpty {
+            reasons.append("\(Wording.subject(Self.names(of: incompatible, name))) running an incompatible version")
+            hints.append("upgrade the older node")
         }
         if !away.isEmpty { reasons.append("\(Wording.subject(away)) offline") }
         hints.append("start or invite another member")

@@ -26,25 +26,30 @@ extension OwnStores {
 extension OwnerContext {
     /// Like `Failure(explaining:)`, with the names of the members that the error is about.
     func explain(_ error: any Error) -> Failure {
-        (error as? any PeerError)?.explain(naming: destinations.memberName.value) ?? Failure(explaining: error)
+        (error as? any PeerError)?.explain { isStranger($0) ? name(of: $0) : destinations.memberName.value($0) }
+            ?? Failure(explaining: error)
     }
 
     /// Why holders confirmed nothing. They are asked, since one whose store fails does not refuse.
     func causes(ofSilenceAt nodes: Set<NodeID>) async throws(CatalogError) -> [Failure] {
         try await StoreCheck(self).run(nodes)
-        return nodes.sorted().map { node in
-            let name = name(of: node)
-            guard let fault = destinations[node].reportedStore.fault else {
-                return Failure(.partly, "no answer from \(name)")
-            }
-            return Failure(
-                .partly, "\(name): \(fault.text)", hint: "have `quloud status` run on \(name) and follow its hint")
-        }
+        return nodes.sorted().map { storeFault(at: $0) ?? Failure(.partly, "no answer from \(name(of: $0))") }
     }
 
-    /// The peers that are there and have no space; nil if there are none.
-    package func fullPeers() async throws(CatalogError) -> DestinationsFull? {
-        let nodes = destinations.nodes { $0.kind.isPeer && $0.state == .full && $0.freeBytes != nil }
-        return nodes.isEmpty ? nil : try await DestinationsFull(nodes, in: self)
+    /// Why peers that are online take no data: they are full, or cannot write. Nil if there are none.
+    package func obstaclesAtPeers() async throws(CatalogError) -> Failure? {
+        let online = destinations.nodes { $0.kind.isPeer && $0.freeBytes != nil }
+        try await StoreCheck(self).run(online)
+        var causes: [any Error] = online.sorted().filter { destinations[$0].state == .readOnly }.compactMap(storeFault)
+        let full = online.filter { destinations[$0].state == .full }
+        if !full.isEmpty { causes.append(try await DestinationsFull(full, in: self)) }
+        return causes.isEmpty ? nil : explain(UploadFailed(causes: causes))
+    }
+
+    private func storeFault(at node: NodeID) -> Failure? {
+        guard let fault = destinations[node].reportedStore.fault else { return nil }
+        let name = name(of: node)
+        return Failure(
+            .partly, "\(name): \(fault.text)", hint: "have `quloud status` run on \(name) and follow its hint")
     }
 }

@@ -23,10 +23,10 @@ package struct HealRequest: Operation {
             fetchedBytes: result.fetchedBytes, lostPaths: paths, isAccepted: acceptsLosses, moved: result.moved,
             unmoved: result.unmoved,
             seconds: took.inSeconds)
+        if report.stillBelow > 0 { report.leftOutHolders = try await owner.leftOutHolders() }
         report.offlineHolders = try await node.names(of: result.offlineHolders.sorted())
         report.unusableHolders = try await node.unusableHolders()
         report.stores = try await owner.storeStatuses()
-        if report.stillBelow > 0 { report.fullHolders = try await owner.fullHoldersReport() }
         if report.stores != nil { report.storeCopies = result.storeCopies }
         report.unrestorable = try await owner.recoverability().backups.filter {
             !$0.survivesMachineLoss && $0.storedSpareHolders >= 0 && ($0.stores == nil || $0.spareHolders < 0)
@@ -62,6 +62,6 @@ package struct HealReport: Codable, Sendable, Equatable {
     package var stores: [StoreStatus]?
     /// Copies that were written to them.
     package var storeCopies: Int?
-    /// The holders that had no space for some of the chunks; nil if there were none.
-    package var fullHolders: FullHoldersReport?
+    /// The holders that were online and could not take all of it; nil if there were none.
+    package var leftOutHolders: LeftOutHolders?
 }

@@ -178,15 +178,16 @@ extension OwnerService {
             result.held.isEmpty ? [] : try await context.catalog.snapshots().filter { result.held.contains($0.id) }
         report.held = held.isEmpty ? nil : held.map(SnapshotReport.init)
         report.stores = try await storeStatuses()
-        if report.chunksBelowQuorum > 0 { report.fullHolders = try await fullHoldersReport() }
+        if report.chunksBelowQuorum > 0 { report.leftOutHolders = try await leftOutHolders() }
         return report
     }
 
-    func fullHoldersReport() async throws -> FullHoldersReport? {
-        guard let full = try await context.fullPeers() else { return nil }
-        let failure = explain(full)
-        let problem = String(failure.message.trimmingPrefix("cannot store the data: "))
-        return FullHoldersReport(problem: problem, hint: failure.hint ?? "")
+    func leftOutHolders() async throws -> LeftOutHolders? {
+        // The work is done, and must not wait for a broker that is away.
+        let found = try await context.time.limit(.seconds(15), context.obstaclesAtPeers)
+        guard let failure = found ?? nil else { return nil }
+        let causes = failure.messages.map { $0.trimmingPrefix("cannot store the data: ") }
+        return LeftOutHolders(problem: causes.joined(separator: "; "), hint: failure.hint ?? "")
     }
 
     /// Keeps the failure of a backup without a set until it succeeds again. A first attempt has no backup to fall behind.
