@@ -142,12 +142,14 @@ def story(internet):
         nas.sudo(f"quloud stores add cloud {cloud.options}")
         catches_up(nas, "cloud")
         usb.unplug()
-        for work in "backup pictures", "restore latest --to /srv/while-busy":
-            change(nas)
-            with cloud.failing("GET / 999 503:SlowDown", "PUT / 999 503:SlowDown"):
-                running = nas.begin(f"quloud {work}")
-                becomes(nas, "cloud", "busy")
-            running.ends()
+        change(nas)
+        with cloud.failing("GET / 999 503:SlowDown", "PUT / 999 503:SlowDown"):
+            backup = nas.begin("quloud backup pictures")
+            becomes(nas, "cloud", "busy")
+        backup.ends()
+        # Root's restore opens the stores in its own process, so status would not show this. Eight attempts take 10 to 20 s.
+        with cloud.failing("GET /format 8 503:SlowDown"):
+            restore()
 
     def a_wrong_key_is_refused():
         with cloud.failing("GET / 999 403:InvalidAccessKeyId"):

@@ -6,7 +6,7 @@ package actor StoreKeeper {
     private let opener: StoreOpener
     private var context: OwnerContext { opener.context }
     private var sockets: [NodeID: (socket: StoreSocket, task: Task<Void, Never>)] = [:]
-    /// How long a daemon's work waits for a slow store if it has somewhere else to go.
+    /// How long work waits for a slow store if it has somewhere else to go.
     private static let patience: Duration = .seconds(10)
 
     /// - Parameters:
@@ -45,19 +45,33 @@ package actor StoreKeeper {
     }
 
     private func lookAgain() async {
-        let all = sockets.values.map(\.socket)
-        let done = Promise<Void>()
-        let looks = Task {
-            await withDiscardingTaskGroup { group in
-                for socket in all { group.addTask { try? await socket.lookAgain() } }
-            }
-            done.fulfil(.success(()))
+        let looks = sockets.sorted { $0.key < $1.key }.map { ($0.value.socket, $0.value.socket.askForLook()) }
+        let start = context.time.uptime
+        for (socket, number) in looks {
+            // Time that earlier work has waited for a busy store counts too.
+            let left = min(start, busySince(socket.id) ?? start) + Self.patience - context.time.uptime
+            if left > .zero { _ = try? await context.time.limit(left) { try await socket.awaitLook(number) } }
         }
-        defer { looks.cancel() }
-        try? await done.wait(atMost: Self.patience, context.time)
-        guard done.current == nil else { return }
+        for (socket, number) in looks where !socket.hasLooked(number) {
+            if await !canGoOn(without: socket.id) { try? await socket.awaitLook(number) }
+        }
+    }
+
+    /// The uptime since which its medium has not responded; nil if it does.
+    private func busySince(_ id: NodeID) -> Duration? {
+        let reachability = context.destinations[id].reachability
+        return reachability.value == .busy ? reachability.since?.uptime : nil
+    }
+
+    private func canGoOn(without id: NodeID) async -> Bool {
         let hasPeers = (try? await context.holdingNodes().isEmpty) == false
-        if !opener.isDaemon || !hasPeers && context.stores.attached.isEmpty { try? await done.value() }
+        if opener.isDaemon { return hasPeers || !context.stores.attached.isEmpty }
+        // A command does not come back to a store, so others must have all the data.
+        guard busySince(id) != nil, context.stores[id]?.store.role != nil,
+            let summary = try? await context.catalog.summary(), summary.chunks > 0
+        else { return false }
+        let hasCompleteStore = context.stores.attached.contains { summary.lacking(at: $0.id) == 0 }
+        return hasCompleteStore || hasPeers && summary.chunksBelowQuorum == 0
     }
 
     private func stop(_ id: NodeID) async {

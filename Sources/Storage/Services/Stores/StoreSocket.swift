@@ -37,13 +37,16 @@ actor StoreSocket {
 
     init(_ store: OwnStore, _ opener: StoreOpener) { (id, site, self.opener) = (store.id, store.site, opener) }
 
-    /// Returns once a look has ended that began after this call, or has shown that the store is still unresponsive.
-    nonisolated func lookAgain() async throws {
-        var number = 0
-        looks.update {
-            $0.asked += 1
-            number = $0.asked
-        }
+    /// Returns the number of a look that begins after this call.
+    nonisolated func askForLook() -> Int {
+        looks.update { $0.asked += 1 }
+        return looks.value.asked
+    }
+
+    nonisolated func hasLooked(_ number: Int) -> Bool { looks.value.done >= number }
+
+    /// Returns once that look has ended, or has shown that the store is still unresponsive.
+    nonisolated func awaitLook(_ number: Int) async throws {
         try await looks.wait { $0.done >= number || $0.isStalled }
     }
 
@@ -173,7 +176,7 @@ actor StoreSocket {
         }
         if status.mayRead { apply(.busy(Failure(ofStore: delay))) }
         // Only a look decides that it is unresponsive: a bucket may be slow with one object alone.
-        if open != nil { looks.update { $0.asked += 1 } }
+        if open != nil { _ = askForLook() }
     }
 
     private func attach(_ known: KnownStore, on medium: any StoreMedium) async throws {
