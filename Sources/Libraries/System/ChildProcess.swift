@@ -122,6 +122,7 @@ package final class ChildProcess: Sendable {
         _ program: String, _ arguments: [String], _ environment: [String], _ input: Int32, _ output: Int32,
         _ confinement: Confinement?
     ) -> pid_t {
+        SpawnHold.waitForAll()
         var argv: [UnsafeMutablePointer<CChar>?] = ([program] + arguments).map { strdup($0) }
         var envp: [UnsafeMutablePointer<CChar>?] = environment.map { strdup($0) }
         defer { for text in argv + envp { free(text) } }

@@ -85,8 +85,8 @@ package final class DiskWatchdog: Sendable {
     /// Names the block device whose completed requests count as progress.
     func use(device: String?) { state.withLock { $0.device = device } }
 
-    /// A child process closes all files that it inherits, and that waits for the disk. So a tracked file is
-    /// disconnected at the deadline, or no hook could start.
+    /// A child process closes all files that it inherits, and that waits for the disk. So while a tracked file is
+    /// stuck, hooks wait, and at the deadline it is disconnected.
     func track(_ file: FileDescriptor) { state.withLock { $0.files[file.number] = OpenFile(file: file) } }
 
     /// Call it before closing a tracked file explicitly. False if the file is being disconnected, and must be left alone.
@@ -127,9 +127,19 @@ package final class DiskWatchdog: Sendable {
 
     /// Runs while calls do, and ends at the deadline.
     private func keepTime() async {
+        var hold: SpawnHold?
         repeat {
+            hold = hasStuckFiles ? hold ?? SpawnHold() : nil
             try? await time.sleep(for: Self.tick)
         } while advanceTime(completedRequests: await completedRequests())
+        guard let hold else { return }
+        // Disconnecting takes effect at once, but its call does not return.
+        try? await time.sleep(for: Self.tick)
+        withExtendedLifetime(hold) {}
+    }
+
+    private var hasStuckFiles: Bool {
+        state.withLock { $0.sinceDiskAdvanced > .zero && $0.files.values.contains { $0.file != nil } }
     }
 
     private func completedRequests() async -> UInt64? {
