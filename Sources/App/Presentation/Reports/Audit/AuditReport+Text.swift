@@ -119,6 +119,11 @@ extension AuditReport {
                 .partly, "a holder's store is unusable, so its replicas do not count",
                 hint: "run `quloud status` to see what to do")
         }
+        if silent.contains(where: { $0.isIncompatible == true }) {
+            return Failure(
+                .partly, "a holder has no protocol version in common with this node",
+                hint: "upgrade the older of the two, then run `quloud audit` again")
+        }
         if !silent.isEmpty {
             return Failure(
                 .partly, "\(HumanText.count(silent.count, "holder")) did not answer the audit",
@@ -148,6 +153,9 @@ extension UnaskedNodeReport {
 extension SilentNodeReport {
     package func text(grace: Double) -> String {
         let who = who(node, name, label)
+        guard isIncompatible != true else {
+            return "\(who) runs an incompatible version; \(HumanText.count(replicas, "replica")) not audited"
+        }
         let clock = clockLeadSeconds.map { " because its clock is \(HumanText.clock($0))" } ?? ""
         var what =
             owesProof || clockLeadSeconds != nil

@@ -53,6 +53,10 @@ package struct AuditRequest: Operation {
         if result.challenged == 0, self.node == nil, chunk == nil {
             report.chunksWithoutReplica = try await owner.context.catalog.summary().chunksWithoutReplica
         }
+        for holder in try await owner.context.catalog.summary().byNode where holder.isIncompatible {
+            guard let row = report.silent.firstIndex(where: { $0.node == holder.node.id.description }) else { continue }
+            report.silent[row].isIncompatible = true
+        }
         report.name(by: node.friends, in: owner.context)
         if !stores.isEmpty {
             report.stores = try await owner.storeStatuses()?.filter { one in
@@ -166,6 +170,8 @@ package struct SilentNodeReport: Codable, Sendable, Equatable, NamedNode {
     package var name: String?
     /// The holder is online, and reports that its store does not work.
     package var isStoreUnusable: Bool?
+    /// The holder is online, but has no protocol version in common with this node.
+    package var isIncompatible: Bool?
 }
 
 extension AuditReport {
