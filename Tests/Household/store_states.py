@@ -147,8 +147,8 @@ def story(internet):
             backup = nas.begin("quloud backup pictures")
             becomes(nas, "cloud", "busy")
         backup.ends()
-        # Root's restore opens the stores in its own process, so status would not show this. Eight attempts take 10 to 20 s.
-        with cloud.failing("GET /format 8 503:SlowDown"):
+        # Root's restore opens the stores in its own process, so status would not show this.
+        with cloud.failing("GET /format 9 503:SlowDown"):
             restore()
 
     def a_wrong_key_is_refused():
