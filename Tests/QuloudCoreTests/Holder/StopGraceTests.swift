@@ -9,11 +9,11 @@ import Testing
         let time = ManualTime()
         let grace = StopGrace(time)
         let silence = Promise<Void>()
-        let waiting = Task { await grace.limit { (try? await silence.value()) == nil } }
+        let waiting = Task { try await grace.limit { try await silence.value() } }
         #expect(time.sleeperCount == 0)
         grace.begin()
         while time.sleeperCount == 0 { await Task.yield() }
         time.advance(by: .seconds(1))
-        #expect(await waiting.value)
+        await #expect(throws: CancellationError.self) { try await waiting.value }
     }
 }
