@@ -206,6 +206,7 @@ extension SystemTests {
         @Test func ownDataOnAHungDiskIsLeftOutWithoutLookingAtIt() async throws {
             try await with { owner in
                 owner.tree.write("/var/own/key", [1])
+                owner.tree.write("/home/a", [1])
                 owner.tree.link("/home/bind", to: "/var/own")
                 let own = [Array("/var/own".utf8)]
                 let result = try await owner.backup(["/home", "/var"]) { ($0.own, $0.ownStalled) = (own, own) }

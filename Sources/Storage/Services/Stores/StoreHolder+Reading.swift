@@ -13,8 +13,7 @@ extension StoreHolder {
                 return
             } catch {
                 guard error.cause == .unreadable, !error.isArchived else { return }
-                // One bad file is for a repair to replace.
-                if pack == packs.last, packs.count > 1 { throw error }
+                if pack == packs.last { throw error }
             }
         }
     }
