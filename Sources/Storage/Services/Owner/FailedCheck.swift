@@ -90,7 +90,7 @@ extension OwnerService {
         return stores.map { store in
             var store = store
             store.suspectChunks = held.first { $0.node.id.description == store.node }?.replicas.suspect
-            store.record = NodeID(hex: store.node).flatMap { records[$0] }.map(OwnerStatus.Record.init)
+            store.record = NodeID(hex: store.node).flatMap { records[$0] }.map(ReliabilityReport.init)
             store.record?.avoidedFor = nil
             if store.record?.failures ?? 0 > 0 { store.lostAt = losses[store.node]?.at.milliseconds }
             return store

@@ -23,7 +23,7 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         /// The holder's member name, if it has one.
         package var name: String?
         /// The holder's reliability over the last 30 days.
-        package var record: Record?
+        package var record: ReliabilityReport?
         /// The progress of a full audit, if one is running or was interrupted.
         package var proving: Proving?
         package var runs: NodeVersion?
@@ -51,18 +51,6 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var sampledPerDay: Int
         /// The probability that one day's sample detects a holder that lost 1 % of its copies.
         package var detection: Double
-    }
-    package struct Record: Codable, Sendable, Equatable {
-        package var proofs: Int
-        package var failures: Int
-        /// The fraction of the time that the holder was online, from 0 to 1.
-        package var presence: Double?
-        /// The holder's average time to answer an audit request.
-        package var answerSeconds: Double?
-        /// Why other holders are preferred for new data; nil if they are not.
-        package var avoidedFor: Reason?
-
-        package enum Reason: String, Codable, Sendable { case losses, absence }
     }
     package struct Audit: Codable, Sendable, Equatable {
         package var finishedAt: Int64
@@ -221,25 +209,10 @@ extension OwnerStatus.Databases {
     }
 }
 
-extension OwnerStatus.Record {
-    init(_ record: NodeRecord) {
-        self.init(
-            proofs: record.proofs, failures: record.failures, presence: RecordRule.presence(of: record),
-            answerSeconds: record.challenges > 0
-                ? Double(record.milliseconds) / 1000 / Double(record.challenges) : nil,
-            avoidedFor: RecordRule.complaint(about: record).map {
-                switch $0 {
-                case .failed: .losses
-                case .away: .absence
-                }
-            })
-    }
-}
-
 extension OwnerStatus {
     mutating func add(_ records: [NodeID: NodeRecord]) {
         for index in holders.indices {
-            holders[index].record = NodeID(hex: holders[index].node).flatMap { records[$0] }.map(Record.init)
+            holders[index].record = NodeID(hex: holders[index].node).flatMap { records[$0] }.map(ReliabilityReport.init)
         }
     }
 

@@ -72,7 +72,7 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     /// Regular work that failed the last time; nil if there is none.
     package var failing: [ChoreFailure]?
     /// How it did in the last 30 days; nil if nothing is known.
-    package var record: OwnerStatus.Record?
+    package var record: ReliabilityReport?
     /// When it was last found to have lost or damaged a replica; nil once a full audit of it has passed.
     package var lostAt: Int64?
     /// Replicas that an audit could not read, and that have not been replaced yet; nil if there are none.

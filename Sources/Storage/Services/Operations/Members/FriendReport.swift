@@ -18,7 +18,7 @@ package struct FriendReport: Codable, Sendable, Equatable {
     /// Copies of this node's data that the member had when it was removed.
     package var copiesGivenUp: Int?
     /// The member's reliability over the last 30 days.
-    package var record: OwnerStatus.Record?
+    package var record: ReliabilityReport?
     /// "direct" or "relayed"; nil if this node uses no direct links.
     package var path: LinksStatus.Path?
     /// Whether a direct link stays on the LAN.

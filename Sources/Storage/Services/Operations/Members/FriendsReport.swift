@@ -68,7 +68,7 @@ extension FriendsReport {
                 friends[index].returnBy = holder.grants.all[member]?.returnBy?.milliseconds
             }
             friends[index].keepsForUsBytes = taken.first { $0.node.id == member }?.sealedBytes
-            friends[index].record = records[member].map(OwnerStatus.Record.init)
+            friends[index].record = records[member].map(ReliabilityReport.init)
         }
     }
 }
