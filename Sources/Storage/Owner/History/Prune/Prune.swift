@@ -110,12 +110,21 @@ package struct Prune: Sendable {
         let profiles = await Greeting(context).ask(lacking.sorted())
         var (labels, states) = ([NodeID: String](), [NodeID: String]())
         for node in try await context.catalog.nodes() where lacking.contains(node.id) {
-            let store = profiles[node.id]?.store
             labels[node.id] = node.label
-            states[node.id] =
-                store.map { $0.trouble ?? ($0.limit == .disk ? "full" : "online, but has not stored it") } ?? "offline"
+            states[node.id] = state(of: node.id, saying: profiles[node.id])
         }
         throw PruneError.headUnkept(by: copies.kept.count, wanted: wanted, labels: labels, states: states)
+    }
+
+    /// Completes "NAME is", for a holder that has not taken the head.
+    private func state(of node: NodeID, saying profile: NodeProfile?) -> String {
+        guard let profile else {
+            let record = context.destinations[node]
+            guard record.state == .refused, let cause = record.cause else { return "offline" }
+            return "out of reach: \(cause.message)"
+        }
+        guard profile.worksWith(.own) else { return "on version \(profile.version), which has another protocol" }
+        return profile.store.trouble ?? (profile.store.limit == .disk ? "full" : "online, but has not stored it")
     }
 
     private func prune(_ chunks: [NumberedChunk], isDry: Bool, into result: inout PruneResult) async throws {
