@@ -88,7 +88,12 @@ package actor Audit {
         case .stored(let replicas):
             for page in replicas.pages(of: Self.pageSize) { try await audit(page) }
         }
+        let answeredInTime = answering
         try await askAgain()
+        // A holder whose disk hangs answers only the second time, and can say why.
+        if case .all = scope {
+            try await StoreCheck(context).run(Set(result.postponed.keys).subtracting(answeredInTime))
+        }
         if context.settings.grace <= Self.shortGrace { try await waitOutGrace() }
         progress.finish()
         result.wasBrokerAway = wasBrokerAway
