@@ -48,7 +48,8 @@ extension NoHolders: PeerError {
             hints.append("correct the wrong clock with `timedatectl set-ntp true`")
         }
         if !incompatible.isEmpty {
-            reasons.append("\(Wording.subject(Self.names(of: incompatible, name))) running an incompatible version")
+            reasons.append(
+                "\(Wording.subject(Self.names(of: incompatible, name))) running an incompatible protocol version")
             hints.append("upgrade the older node")
         }
         if !away.isEmpty { reasons.append("\(Wording.subject(away)) offline") }

@@ -16,6 +16,8 @@ package struct PlacementSummary: Sendable, Equatable {
 
     /// Why peers got nothing more, in a run that own stores kept going.
     package var peerProblem: String?
+    /// Holders that were asked for a chunk that stayed short of replicas, and did not answer.
+    package var silent: Set<NodeID> = []
 
     /// What came of genuine receipts that did not count, for whoever runs the node.
     var notes: [Note] {

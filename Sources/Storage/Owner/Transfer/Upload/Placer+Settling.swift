@@ -96,7 +96,7 @@ extension Placer {
                     closedTo: flight.order.excluded.union(flight.placement.holders),
                     family: flight.order.chunk.piece?.chunk)
             }
-            if placed == 0 { silent.formUnion(flight.placement.asked) }
+            if placed < flight.order.wanted { summary.silent.formUnion(flight.placement.asked) }
             freed.append(id)
             queued -= 1
             gate.leave(charge(flight.order))

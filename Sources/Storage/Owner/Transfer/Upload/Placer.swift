@@ -88,8 +88,6 @@ actor Placer {
     var incomplete: [ChunkID: Incomplete] = [:]
     var surplus: [NodeID: [ChunkID]] = [:]
     var summary = PlacementSummary()
-    /// Holders that were asked for a chunk that none of them took.
-    var silent: Set<NodeID> = []
     /// The uptime at which the run began.
     private let start: Duration
     /// Holders that have had no space for a chunk since then.

@@ -36,11 +36,16 @@ extension OwnerContext {
         return nodes.sorted().map { storeFault(at: $0) ?? Failure(.partly, "no answer from \(name(of: $0))") }
     }
 
-    /// Why peers that are online take no data: they are full, or cannot write. Nil if there are none.
-    package func obstaclesAtPeers() async throws(CatalogError) -> Failure? {
+    /// Why peers that are online take no data: they are full, cannot write, or have ignored an upload. Nil if there are none.
+    package func obstaclesAtPeers(silent: Set<NodeID>) async throws(CatalogError) -> Failure? {
         let online = destinations.nodes { $0.kind.isPeer && $0.freeBytes != nil }
         try await StoreCheck(self).run(online)
         var causes: [any Error] = online.sorted().filter { destinations[$0].state == .readOnly }.compactMap(storeFault)
+        for node in online.intersection(silent).sorted() where destinations[node].state == .ready {
+            let name = name(of: node)
+            causes.append(
+                Failure(.partly, "no answer from \(name) to the upload", hint: "have `quloud status` run on \(name)"))
+        }
         let full = online.filter { destinations[$0].state == .full }
         if !full.isEmpty { causes.append(try await DestinationsFull(full, in: self)) }
         return causes.isEmpty ? nil : explain(UploadFailed(causes: causes))

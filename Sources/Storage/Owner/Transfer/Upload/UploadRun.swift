@@ -175,7 +175,7 @@ final class UploadRun: Sendable {
     /// Throws `BackupError.unplaced` if no target took some chunk.
     func requireAll() async throws {
         guard ledger.failed > 0 else { return }
-        let silent = await placers.first(where: \.target.isPeers)?.silent ?? []
+        let silent = await placers.first(where: \.target.isPeers)?.summary.silent ?? []
         throw BackupError.unplaced(chunks: ledger.failed, causes: try await context.causes(ofSilenceAt: silent))
     }
 

@@ -178,13 +178,15 @@ extension OwnerService {
             result.held.isEmpty ? [] : try await context.catalog.snapshots().filter { result.held.contains($0.id) }
         report.held = held.isEmpty ? nil : held.map(SnapshotReport.init)
         report.stores = try await storeStatuses()
-        if report.chunksBelowQuorum > 0 { report.leftOutHolders = try await leftOutHolders() }
+        if report.chunksBelowQuorum > 0 {
+            report.leftOutHolders = try await leftOutHolders(silent: result.placement.silent)
+        }
         return report
     }
 
-    func leftOutHolders() async throws -> LeftOutHolders? {
+    func leftOutHolders(silent: Set<NodeID> = []) async throws -> LeftOutHolders? {
         // The work is done, and must not wait for a broker that is away.
-        let found = try await context.time.limit(.seconds(15), context.obstaclesAtPeers)
+        let found = try await context.time.limit(.seconds(15)) { try await context.obstaclesAtPeers(silent: silent) }
         guard let failure = found ?? nil else { return nil }
         let causes = failure.messages.map { $0.trimmingPrefix("cannot store the data: ") }
         return LeftOutHolders(problem: causes.joined(separator: "; "), hint: failure.hint ?? "")
