@@ -234,6 +234,9 @@ let package = Package(
                 "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudRuntime", "QuloudSharing", "QuloudSystem",
                 "CFaultDisk", "CJobHooks", "CSeeded",
             ], path: "Tests/Support/TestKit"),
+        .target(
+            name: "QuloudFixtures", dependencies: ["QuloudCore", "QuloudCrypto", "QuloudTestKit"],
+            path: "Tests/Support/Fixtures"),
         .target(name: "QuloudTestTraits", dependencies: ["QuloudTestKit"], path: "Tests/Support/Traits"),
         .target(
             name: "QuloudSimulation",
@@ -266,9 +269,21 @@ let package = Package(
         .testTarget(
             name: "QuloudCoreTests",
             dependencies: [
-                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudHolder", "QuloudOwner",
+                "QuloudCore", "QuloudCrypto", "QuloudEventLogs", "QuloudFixtures", "QuloudHolder", "QuloudOwner",
                 "QuloudRuntime", "QuloudSharing", "QuloudSystem", "QuloudTestKit", "QuloudZstd",
             ], exclude: ["Vectors"]),
+        .testTarget(
+            name: "QuloudOwnerTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudDatabases", "QuloudEventLogs", "QuloudFixtures", "QuloudHolder",
+                "QuloudOwner", "QuloudRuntime", "QuloudSharing", "QuloudSystem", "QuloudTestKit", "QuloudZstd",
+            ]),
+        .testTarget(
+            name: "QuloudHolderTests",
+            dependencies: [
+                "QuloudCore", "QuloudCrypto", "QuloudFixtures", "QuloudHolder", "QuloudOwner", "QuloudRuntime",
+                "QuloudTestKit",
+            ]),
         .testTarget(
             name: "QuloudSQLiteTests",
             dependencies: [

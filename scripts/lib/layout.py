@@ -73,6 +73,7 @@ IMPORTS = {
     "Sources/App/CLI": VIEW | modules("Presentation Archive Browsing Configuration Control Daemon Mount") | {"CBuild"},
     "Tests/Support/TestKit": ADAPTER | EXTENSIONS | {"CFaultDisk", "CJobHooks", "CSeeded"},
     "Tests/Support/Traits": modules("TestKit") | {"Glibc", "Testing"},
+    "Tests/Support/Fixtures": modules("Core Crypto TestKit") | {"Glibc", "Synchronization"},
     "Tests/Support/ForeignBytes": DAEMON | modules("Zstd Daemon"),
     "Tests/Support/Simulation": DAEMON | modules("Daemon TestKit") | {"CSodium", "CSQLite", "CJobHooks"},
     "Tests/Programs/bench": ADAPTER | modules("Owner Holder SQLite Files Erasure Sharing Rooms BFV"),

@@ -1,4 +1,5 @@
 import QuloudCrypto
+import QuloudFixtures
 import QuloudTestKit
 import Testing
 

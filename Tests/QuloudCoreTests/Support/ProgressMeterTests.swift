@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudFixtures
 import QuloudTestKit
 import Testing
 

@@ -1,3 +1,4 @@
+import QuloudFixtures
 import QuloudTestKit
 import QuloudTestTraits
 import Testing
