@@ -83,7 +83,7 @@ package func testBytes(_ count: Int, seed: UInt64 = 1) -> [UInt8] { SeededEntrop
 /// Some text that compresses well.
 package func testText(_ count: Int) -> [UInt8] {
     let (lines, period) = (count / 16 + 1, 97)
-    package func text(_ lines: Int) -> String { (0..<lines).map { "line of text \($0) " }.joined() }
+    func text(_ lines: Int) -> String { (0..<lines).map { "line of text \($0) " }.joined() }
     let whole = String(repeating: text(period), count: lines / period) + text(lines % period)
     return Array(Array(whole.utf8).prefix(count))
 }
