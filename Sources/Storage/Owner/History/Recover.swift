@@ -80,7 +80,9 @@ package struct Recover: Sendable {
         while true {
             let mended = context.broker.mended
             let announced = Set(try await Discovery(context).holders().map(\.node))
-            let here = announced.union(await Greeting(context).ask(members.subtracting(announced).sorted()).keys)
+            let strangers = context.settings.strangers?.listed.sorted().prefix(Roster.membersMax) ?? []
+            let unheard = members.union(strangers).subtracting(announced)
+            let here = announced.union(await Greeting(context).ask(unheard.sorted()).keys)
             guard context.broker.mended != mended, context.time.uptime - start < RecoveryWait.timeout else {
                 return here
             }

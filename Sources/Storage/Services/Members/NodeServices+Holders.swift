@@ -21,6 +21,13 @@ extension NodeServices {
         return unusable.isEmpty ? nil : try await names(of: unusable)
     }
 
+    /// Reports count a peer that refuses this node as offline, since it does not answer. This adds the reason.
+    func tellOfRefusals(_ emit: Emit) {
+        for text in (try? owner())?.context.refusalsByPeers ?? [] {
+            emit(.note(NoteReport(isWarning: true, text: text)))
+        }
+    }
+
     func member(called name: String) throws(Failure) -> NodeID {
         if let member = friends.node(called: name) { return member }
         throw Failure(.notFound, "there is no member named \(name)", hint: "run `quloud friends` to list the members")

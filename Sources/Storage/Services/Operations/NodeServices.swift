@@ -172,6 +172,7 @@ extension NodeServices: OperationRunner {
         {
             await stores.lookAgain.value()
         }
+        defer { if Wanted.fabricNeed == .always { tellOfRefusals(emit) } }
         do {
             return try await operation.run(in: self, emit: emit)
         } catch let error as any PeerError {

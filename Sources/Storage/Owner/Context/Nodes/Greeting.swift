@@ -31,7 +31,11 @@ struct Greeting: Sendable {
     }
 
     /// A holder answers this without touching its disks.
-    func isConnected(_ node: NodeID) async -> Bool { (try? await ask(node)) != nil }
+    func isConnected(_ node: NodeID) async -> Bool {
+        guard let hello = try? await ask(node) else { return false }
+        if !hello.profile.worksWith(.own) { context.destinations.apply(.incompatible, to: node) }
+        return true
+    }
 
     /// Whether the broker has a node's connection, and the node does not answer.
     func isUnresponsive(_ node: NodeID) async -> Bool {

@@ -17,6 +17,17 @@ extension OwnerContext {
         return stores[node]?.store.name ?? destinations.memberName.value(node) ?? "node \(node.short)"
     }
 
+    /// A sentence for each reason for which peers refuse this node. All strangers share theirs.
+    package var refusalsByPeers: [String] {
+        var names: [String: [String]] = [:]
+        for node in destinations.nodes(where: { $0.kind.isPeer && $0.state == .refused && !$0.isRemoved }) {
+            let record = destinations[node]
+            let reason = record.isIncompatible ? "incompatible protocol; upgrade the older node" : record.cause?.message
+            if let reason { names[reason, default: []].append(name(of: node)) }
+        }
+        return names.map { "cannot use \(Wording.enumeration($1.sorted())): \($0)" }.sorted()
+    }
+
     /// Gives the catalog the routine checks that it does not have yet.
     func saveChecks() async throws(CatalogError) {
         let unsaved = destinations.update { $0.takeUnsaved() }

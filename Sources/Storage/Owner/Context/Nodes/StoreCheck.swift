@@ -9,11 +9,13 @@ struct StoreCheck: Sendable {
 
     /// Returns those of the holders whose stores are unusable, by their last word.
     /// - Parameter audited: holders whose copies were all audited just now, so that a loss is known exactly.
+    /// - Parameter asksUnknown: also asks holders that have never been greeted, as during a recovery.
     @discardableResult
-    func run(_ nodes: Set<NodeID>, audited: Set<NodeID> = []) async throws(CatalogError) -> Set<NodeID> {
+    func run(_ nodes: Set<NodeID>, audited: Set<NodeID> = [], asksUnknown: Bool = false) async throws(CatalogError) -> Set<NodeID> {
         let nodes = nodes.filter(context.stores.isPeer)
         let known = try await context.profiles()
-        let answers = await Greeting(context).ask(nodes.filter { known[$0]?.has(.storeState) == true }.sorted())
+        let asked = nodes.filter { known[$0]?.has(.storeState) ?? asksUnknown }
+        let answers = await Greeting(context).ask(asked.sorted())
         try await record(answers.filter { $0.value.worksWith(.own) }, audited: audited)
         for node in nodes {
             context.destinations.apply(.reportedStore((answers[node] ?? known[node])?.store ?? StoreState()), to: node)

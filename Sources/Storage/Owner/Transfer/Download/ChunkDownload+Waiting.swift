@@ -119,7 +119,7 @@ extension ChunkDownload {
             }
             guard let pause = pauses.map(\.pause).min() else {
                 // After a wait in vain, peers are asked what is wrong with their stores. The download fails either way.
-                if hasWaited, !busy.isEmpty { _ = try? await StoreCheck(context).run(busy) }
+                if hasWaited, !busy.isEmpty { _ = try? await StoreCheck(context).run(busy, asksUnknown: true) }
                 return nil
             }
             hasWaited = true
