@@ -33,6 +33,8 @@ struct DestinationExpectation: Sendable {
 
     init(_ cell: DestinationCase) {
         self = Self(of: cell.trouble, at: cell.route)
+        // An answer to a challenge has no room for the error number.
+        if cell.trouble == .unreadable(.pack), cell.job == .audit { cause.append("could not read") }
         guard cell.job == .recovery else { return }
         // A new machine knows neither who held the data, nor on which file system a store was.
         if cell.route == .disk, cell.trouble == .state(.emptied) { self = Self(.all, cause: ["unplugged"]) }
@@ -78,7 +80,7 @@ struct DestinationExpectation: Sendable {
         case .readOnly: Self(.writes, cause: ["read-only"], remedy: ["quloud status"], untrue: absence)
         case .emptied: Self(.all, cause: ["unusable"], remedy: ["quloud status"], untrue: absence)
         case .refused where route == .stranger: Self(.all, cause: ["refus", "reject"])
-        case .refused: Self(.all, cause: ["protocol"], remedy: ["upgrade"])
+        case .refused: Self(.all, cause: ["protocol", "incompatible"], remedy: ["upgrade"])
         }
     }
 

@@ -133,7 +133,8 @@ extension DestinationWorld {
         }
         // A peer may be off for a night, as long as nothing depends on it.
         let isUrgent = cell.route.isStore || healthy == nil
-        return isUrgent && !status.findings.contains(where: isAlarm) ? "raises no alarm" : nil
+        return isUrgent && !status.findings.contains { isAlarm($0) || $0.name == .backupFailed }
+            ? "raises no alarm" : nil
     }
 
     private func flaw(in text: String) -> String? {

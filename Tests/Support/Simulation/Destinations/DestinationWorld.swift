@@ -124,6 +124,8 @@ final class DestinationWorld {
         try await checkHealthy(after: outcome, since: start, of: owner)
         if try await reveal(to: owner, after: outcome) { try await checkStatus(of: owner) }
         applyRemedy()
+        // A holder that could not read tries again within a minute, and status may never have heard of it.
+        if expectation.harm == .some { try await stage.clock.sleep(for: .seconds(120)) }
         guard try await awaitCalm(of: owner) else { return }
         checkRecovered(try await performJob(with: owner))
         if cell.job == .repair { try await endDamageAlarms(of: owner) }

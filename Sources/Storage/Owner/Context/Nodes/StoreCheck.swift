@@ -11,7 +11,9 @@ struct StoreCheck: Sendable {
     /// - Parameter audited: holders whose copies were all audited just now, so that a loss is known exactly.
     /// - Parameter asksUnknown: also asks holders that have never been greeted, as during a recovery.
     @discardableResult
-    func run(_ nodes: Set<NodeID>, audited: Set<NodeID> = [], asksUnknown: Bool = false) async throws(CatalogError) -> Set<NodeID> {
+    func run(_ nodes: Set<NodeID>, audited: Set<NodeID> = [], asksUnknown: Bool = false) async throws(CatalogError)
+        -> Set<NodeID>
+    {
         let nodes = nodes.filter(context.stores.isPeer)
         let known = try await context.profiles()
         let asked = nodes.filter { known[$0]?.has(.storeState) ?? asksUnknown }
