@@ -32,6 +32,20 @@ import Testing
         #expect(count > 300)
     }
 
+    /// With their real arguments, as the conformance table has collected them.
+    @Test func theHintsAboutDestinationsParse() async throws {
+        let bundle = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
+        let simulator = URL(filePath: bundle).deletingLastPathComponent().path + "/quloud-simulate"
+        let cases = ["relayed,disk,bucket", "away,unresponsive,full,read-only,emptied,refused", "backup", "alone"]
+        let run = try await CapturedRun.run(simulator, ["--destinations"] + cases, outputMax: 1 << 20)
+        let hints = run.output.split(separator: "\n").filter { $0.hasPrefix("hinted: quloud ") }
+        #expect(hints.count > 5, "\(run.output)")
+        for hint in hints {
+            let words = hint.split(separator: " ").dropFirst(2).map { RawText(String($0)) }
+            #expect(throws: Never.self, "\(hint)") { try CommandLineParser.parse(words).get() }
+        }
+    }
+
     @Test(
         .timeLimit(.minutes(10)),
         arguments: [

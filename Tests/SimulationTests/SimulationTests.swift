@@ -103,6 +103,18 @@ import Testing
         #expect(run.exit == .code(0) && run.output.contains("every invariant held"), "\(run.output)")
     }
 
+    #if DEBUG
+        private static let destinationCases = "--sample"
+    #else
+        private static let destinationCases = "alone,beside"
+    #endif
+
+    @Test func everyKindOfDestinationConformsInEveryState() async throws {
+        let run = try await simulate("--destinations", Self.destinationCases)
+        let told = run.output.split(separator: "\n").filter { !$0.hasPrefix("ok ") && !$0.hasPrefix("cannot exist") }
+        #expect(run.exit == .code(0) && run.output.contains("cases conform"), "\(told.joined(separator: "\n"))")
+    }
+
     /// Every way that is known, a few times each; over many seeds: `scripts/simulate --cheats`.
     @Test func whoCheatsIsCaughtAsOftenAsIsClaimed() async throws {
         let run = try await simulate("--cheats", "1")
