@@ -114,7 +114,7 @@ extension TestDestination {
             }
             return impose(MediumFaults.Rule(effect: effect, writeObstacle: "it is mounted read-only"))
         case .linkedMember, .relayedMember, .stranger:
-            // A blob store takes nothing more after a failed write, and the holder's status asks for a restart.
+            // A blob store takes nothing more after a failed write, until the daemon opens it again.
             let hasFailed = Latest(false)
             let remount = strike { call in
                 if call.changesStore { hasFailed.set(true) }
