@@ -40,11 +40,18 @@ class Bug:
     @property
     def search(self) -> list[str]:
         """The simulator's arguments that stop it at the first seed with the bug."""
-        if "--members" in self.arguments:
+        if "--members" in self.arguments or "--destinations" in self.arguments:
             return self.arguments
         return [*self.arguments, "--jobs", "1", "--until", self.expected]
 
-    def replay(self, seed: str) -> list[str]:
+    def replay(self, output: str) -> list[str] | None:
+        """The simulator's arguments that run again what has failed in this output."""
+        if "--destinations" in self.arguments:
+            return self.arguments
+        found = re.search(rf"seed (\d+)\W+{self.expected}", output)
+        if not found:
+            return None
+        seed = found[1]
         if "--members" in self.arguments:
             return ["--members", "1", seed]
         mode = ["--green"] if "--green" in self.arguments else []
@@ -82,8 +89,8 @@ def plant(bug: Bug, build: Build) -> tuple[bool, str]:
         return False, f"exit status {status}, and no “{bug.expected}”"
     if not bug.is_simulated:
         return True, line
-    seed = re.search(rf"seed (\d+)\W+{bug.expected}", output)
-    if not seed or execute([str(build.folder / SIMULATOR), *bug.replay(seed[1])])[0] != 0:
+    replay = bug.replay(output)
+    if not replay or execute([str(build.folder / SIMULATOR), *replay])[0] != 0:
         return False, f"the seed does not pass without the bug: {line}"
     return True, line
 
