@@ -26,7 +26,9 @@ enum DestinationsReport {
             commands.formUnion(result.commands)
             let isKnown = result.problems == cell.knownProblem.map { [$0] }
             if isKnown { known += 1 } else if !result.problems.isEmpty { failed += 1 }
-            say("\(result.problems.isEmpty ? "ok" : isKnown ? "KNOWN" : "FAILED") \(cell.name) (\(result.took.components.seconds) s)")
+            say(
+                "\(result.problems.isEmpty ? "ok" : isKnown ? "KNOWN" : "FAILED") \(cell.name) (\(result.took.components.seconds) s)"
+            )
             for problem in result.problems { say("    " + problem.replacing("\n", with: " | ")) }
         }
         sayImpossible(cases)
