@@ -33,7 +33,8 @@ package actor HistoryGuard {
     /// A holder has lost a head that it had acknowledged, and some of its copies are suspect now.
     package private(set) var hasFoundReverted = false
 
-    /// - Parameter storePatience: how long own stores are waited for; until their deadlines if not given.
+    /// - Parameter storePatience: how long own stores are waited for, leaving out those that are busy already. If it is
+    ///   not given, all are waited for until their deadlines.
     package init(_ context: OwnerContext, storePatience: Duration? = nil) {
         self.storePatience = storePatience
         self.context = context
@@ -47,7 +48,8 @@ package actor HistoryGuard {
         if acknowledged == nil { acknowledged = try await context.catalog.acknowledgedHeads() }
         do {
             if let storePatience {
-                try await context.time.limit(storePatience) { [survey] in try await survey.askStores() }
+                let prompt = context.stores.attached.filter { $0.store.role != nil && $0.status.answersPromptly }
+                try await context.time.limit(storePatience) { [survey] in try await survey.ask(Set(prompt.map(\.id))) }
             } else {
                 try await survey.askStores()
             }

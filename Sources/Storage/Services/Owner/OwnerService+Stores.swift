@@ -14,9 +14,10 @@ extension OwnerService {
     func fillStores(_ observer: @escaping Observer) async throws {
         let context = await workContext()
         let behind = context.stores.ids.subtracting(try await currentStores())
-        try await takingTurns(.healing, observer) { observer, turn in
+        // Before its turn, so that no other work waits while a hung store does not answer.
+        try await history.watching { try await HistoryGuard(context).check() }
+        _ = try await takingTurns(.healing, observer) { observer, turn in
             try await history.watching {
-                try await HistoryGuard(context).check()
                 try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
             }
         }
