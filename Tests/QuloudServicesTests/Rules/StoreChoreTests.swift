@@ -5,6 +5,7 @@ import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
+@testable import QuloudHolder
 @testable import QuloudOwner
 @testable import QuloudServices
 
@@ -32,7 +33,7 @@ import Testing
         }
 
         /// Starts the node again, with this setting.
-        func open(lockDays: Int) async throws {
+        func open(lockDays: Int, at address: String = "s3://backups/nas") async throws {
             await close()
             home.restart()
             chores = StoreChores()
@@ -51,7 +52,7 @@ import Testing
             } sharesDisk: { _ in
                 false
             }
-            var site = StoreSite("s3://backups/nas")
+            var site = StoreSite(address)
             site.lockSeconds = Int64(lockDays) * 86_400
             let context = try await home.node().owner().context
             keeper = StoreKeeper(context, ports: ports, isDaemon: false, mayWrite: true) { _ in }
@@ -258,6 +259,26 @@ import Testing
             await stores.lookAgain.value()
             let status = try await bucket.status()
             #expect(status.destination?.state == .ready && status.chunks == 0)
+        }
+    }
+
+    @Test func aBucketThatWasMovedWithoutItsPacksCountsForNothing() async throws {
+        try await withBucket(lockDays: 7) { _, bucket in
+            #expect(try await bucket.status().chunks > 0)
+            bucket.place.blobs.empty()
+            try await bucket.open(lockDays: 7, at: "s3://elsewhere/nas")
+            #expect(try await bucket.status().chunks == 0)
+        }
+    }
+
+    @Test func aBucketThatMissesManyPacksIsListedBeforeItIsUsedAgain() async throws {
+        try await withBucket(lockDays: 7) { home, bucket in
+            let context = try await home.node().owner().context
+            let watch = try #require(context.stores[bucket.id]?.holder).context.watch
+            bucket.place.blobs.empty()
+            for _ in 0..<GoneRule.doubtFrom { _ = watch.isGone(PackID(context.entropy.bytes32())) }
+            await context.stores.lookAgain.value()
+            #expect(try await bucket.status().chunks == 0)
         }
     }
 

@@ -12,7 +12,8 @@ struct StoreOpener: Sendable {
     let isDaemon: Bool
     let note: @Sendable (Note) -> Void
 
-    func open(_ store: OwnStore, on medium: any StoreMedium) async throws -> StoreHolder {
+    /// - Parameter mayLackPacks: there is reason to doubt what the index says is there.
+    func open(_ store: OwnStore, on medium: any StoreMedium, mayLackPacks: Bool) async throws -> StoreHolder {
         let (secret, keyOwner) = try await secret(of: store, on: medium)
         let isWritten = mayWrite && store.role != nil && !context.settings.readsOnly
         if isWritten { try await context.limitLockedUntil(of: store) }
@@ -28,7 +29,7 @@ struct StoreOpener: Sendable {
                     try await context.vaults.keep(secret, of: store.id)
                     try await context.catalog.setRole(role, of: holder.node)
                 }
-                try await compare(store, holder, index: state)
+                try await compare(store, holder, index: state, mayLackPacks: mayLackPacks)
             }
             try await context.note(about: store.id) { record in
                 record.seenAt = context.time.now
@@ -42,11 +43,12 @@ struct StoreOpener: Sendable {
         }
     }
 
-    private func compare(_ store: OwnStore, _ holder: StoreHolder, index: StoreIndex.State) async throws {
+    private func compare(
+        _ store: OwnStore, _ holder: StoreHolder, index: StoreIndex.State, mayLackPacks: Bool
+    ) async throws {
         let comparison = StoreComparison(context, store, holder, note: note)
         // A disk may be an older clone, and listing it is free.
-        let wasEmptied = context.stores[store.id]?.record.emptiedAt != nil
-        if !store.site.isBucket || wasEmptied || index != .whole || holder.writeObstacle != nil {
+        if !store.site.isBucket || mayLackPacks || index != .whole || holder.writeObstacle != nil {
             try await comparison.run(trustingTables: index == .new || holder.writeObstacle != nil)
         }
         try await comparison.checkCatalog(always: index != .whole)

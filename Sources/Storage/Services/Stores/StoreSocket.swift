@@ -26,6 +26,8 @@ actor StoreSocket {
     private var lastFailure: Failure?
     /// A holder has given up on the store, and none has read a pack since.
     private var isDoubted = false
+    /// A holder has found most packs missing, and the store has not been listed since.
+    private var missesPacks = false
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
     private nonisolated let looks = Latest(Looks())
 
@@ -129,6 +131,7 @@ actor StoreSocket {
     private func needsReopening() async -> Bool {
         guard let holder = open else { return false }
         isDoubted = holder.context.watch.problem != nil
+        missesPacks = holder.context.watch.isDoubtful
         if isDoubted { return true }
         guard holder.writeObstacle != StoreHolder.readOnly else { return false }
         return await medium?.writeObstacle() != holder.writeObstacle
@@ -182,9 +185,11 @@ actor StoreSocket {
     private func attach(_ known: KnownStore, on medium: any StoreMedium) async throws {
         apply(.opening)
         // Opening fails unless the store is still there, so this is not the id of the mount point.
-        let fileSystem = try await medium.fileSystemID()
-        let opened = try await opener.open(known.store, on: medium)
-        open = opened
+        let fileSystem = site.isBucket ? "\(site.endpoint) \(site.place)" : try await medium.fileSystemID()
+        // A store in a new place may be an incomplete copy.
+        let mayLackPacks = missesPacks || known.record.emptiedAt != nil || known.record.fileSystem != fileSystem
+        let opened = try await opener.open(known.store, on: medium, mayLackPacks: mayLackPacks)
+        (open, missesPacks) = (opened, false)
         if isDoubted || context.stores[id]?.record.failures.of(.listing) != nil {
             try await opened.requireReadablePacks()
         }
