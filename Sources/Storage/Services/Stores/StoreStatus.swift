@@ -97,7 +97,7 @@ extension StoreStatus {
             chunks: held?.wholeChunks ?? 0, sealedBytes: held?.holder.sealedBytes ?? 0,
             lackingChunks: store.role == nil ? 0 : summary.lacking(at: store.id),
             unprovedChunks: held?.holder.replicas.unproved ?? 0,
-            isCurrent: isCurrent && store.role != nil && status.state != .emptied,
+            isCurrent: isCurrent && store.role != nil && record.emptiedAt == nil,
             currentAt: record.currentAt?.milliseconds,
             dueAt: (record.currentAt ?? record.addedAt).advanced(by: store.awayMax).milliseconds,
             mayUnplug: !store.site.isBucket && !known.isInUse && (isCurrent || store.role == nil),
