@@ -138,6 +138,10 @@ import Testing
             #expect(unfinished.allSatisfy { replicas[$0]?.map(\.node) == [small.home.holders[0].keys.id] })
             #expect(try await small.home.catalog.pendingReleases().isEmpty)
             #expect(try await owner.currentStores() == [small.id] && owner.fullStores.isEmpty)
+            // Once the upload is pruned, it excuses no other chunk that the store misses.
+            #expect(owner.context.stores[small.id]?.record.outOfReach ?? 0 > 0)
+            _ = try await owner.prune(isDry: false) { _ in }
+            #expect(owner.context.stores[small.id]?.record.outOfReach == 0)
         }
     }
 

@@ -50,16 +50,29 @@ extension OwnerService {
         try await awaitCatalogCheck(observer)
         let (result, took) = try await timed {
             try await taking(.pruning, observer) { _ in
-                try await history.watching {
+                let before = try await context.catalog.summary()
+                let result = try await history.watching {
                     try await Prune(context, running: turnstile.subjects(of: .backup)).run(
                         isDry: isDry, dropsUnfinished: dropsUnfinished)
                 }
+                try await discountChunks(prunedSince: before)
+                return result
             }
         }
         guard !isDry else { return result }
         tell(result, took)
         try await relieveFullStores(observer)
         return result
+    }
+
+    /// A store that went without chunks that are pruned now could otherwise miss as many new ones, and pass for complete.
+    private func discountChunks(prunedSince before: CatalogSummary) async throws {
+        let after = try await context.catalog.summary()
+        for store in context.stores.all where store.record.outOfReach > 0 {
+            let pruned = before.lacking(at: store.id) - after.lacking(at: store.id)
+            guard pruned > 0 else { continue }
+            try await context.note(about: store.id) { $0.outOfReach = max(0, $0.outOfReach - pruned) }
+        }
     }
 
     /// Nothing is dropped on the word of a catalog that may be damaged.
