@@ -22,18 +22,6 @@ extension Identifier {
 package struct ChunkID: Identifier {
     package let value: Bytes32
     package init(_ value: Bytes32) { self.value = value }
-
-    /// The greatest one below it.
-    package var predecessor: ChunkID {
-        ChunkID(
-            Bytes32 { bytes in
-                value.withUnsafeBytes { bytes.copyMemory(from: $0) }
-                for index in bytes.indices.reversed() {
-                    bytes[index] &-= 1
-                    if bytes[index] != .max { break }
-                }
-            })
-    }
 }
 
 /// A node's Ed25519 public key.
