@@ -71,7 +71,9 @@ extension OwnerService {
         for chore in store.store.site.isBucket ? [StoreChore.listing, .head] : [.head] {
             var problem: String?
             do {
-                if chore == .listing { try await list(store) } else { try await checkHead(of: store) }
+                if chore == .head { try await checkHead(of: store) }
+                // Packs that cannot be read are on record already, and must stay there.
+                if chore == .listing, try await list(store) != nil { continue }
             } catch {
                 try Task.checkCancellation()
                 problem = Failure(ofStore: error).message

@@ -35,7 +35,6 @@ extension OwnerService {
     }
 
     /// Lists the packs of a store. Returns what could not be read.
-    @discardableResult
     func list(_ known: KnownStore) async throws -> String? {
         guard let holder = known.holder else { return nil }
         return try await StoreComparison(context, known.store, holder, note: logger.noting).run()
