@@ -27,13 +27,11 @@ package struct RebuildIndex: Sendable {
         adoption = AdoptBlobs(context, trustsTables: trustsTables)
     }
 
-    package func run() async throws -> Adoption { try await run { _, _ in } }
-
     /// - Parameters:
     ///   - progress: told after each step what was found so far, and which share of the store lies behind.
     ///   - gone: gets the packs that the index knows and the store lacks.
     package func run(
-        progress: @Sendable (Adoption, Double) -> Void, gone: (([PackID]) async throws -> Void)? = nil
+        progress: @Sendable (Adoption, Double) -> Void = { _, _ in }, gone: (([PackID]) async throws -> Void)? = nil
     ) async throws -> Adoption {
         var sum = Adoption()
         var position: PackID?

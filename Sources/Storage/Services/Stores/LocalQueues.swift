@@ -1,9 +1,10 @@
 import QuloudCore
+import QuloudHolder
 import Synchronization
 
 /// What waits in memory between an owner and a holder in the same process: sealed chunks, tickets and receipts. The
 /// uploader's memory limit bounds all three.
-package final class LocalQueues: HolderFabric {
+package final class LocalQueues: HolderFabric, LocalOwner {
     private struct Mailbox {
         let limits: [RateLimit]
         var chunks: [ChunkID: [UInt8]] = [:]
@@ -55,7 +56,14 @@ package final class LocalQueues: HolderFabric {
     // MARK: The holder's side
 
     /// Ends the uploads that are under way. Later ones begin afresh.
-    func failUploads(_ failure: FabricError) {
+    package func storeFailed(_ error: any Error, attempt: Int) {
+        // A line may be down for a moment. A disk that fails once will fail again, and a busy medium was waited for.
+        if let error = error as? BlobStoreError, error.kind == .absent, attempt < 3,
+            error.cause == .unreachable || error.cause == .unreadable
+        {
+            return
+        }
+        let failure = FabricError(.failed, "\(error)")
         mailboxes.withLock { all in
             for mailbox in all.keys { all[mailbox]?.failure = failure }
         }

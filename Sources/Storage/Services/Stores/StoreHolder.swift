@@ -110,15 +110,3 @@ final class StoreHolder: AttachedStore {
 extension KnownStore {
     var holder: StoreHolder? { attached as? StoreHolder }
 }
-
-extension LocalQueues: LocalOwner {
-    package func storeFailed(_ error: any Error, attempt: Int) {
-        // A line may be down for a moment. A disk that fails once will fail again, and a busy medium was waited for.
-        if let error = error as? BlobStoreError, error.kind == .absent, attempt < 3,
-            error.cause == .unreachable || error.cause == .unreadable
-        {
-            return
-        }
-        failUploads(FabricError(.failed, "\(error)"))
-    }
-}
