@@ -1,3 +1,4 @@
+import QuloudFixtures
 import QuloudOwner
 import QuloudTestKit
 import Testing
