@@ -120,6 +120,8 @@ extension ChunkDownload {
             guard let pause = pauses.map(\.pause).min() else {
                 // After a wait in vain, peers are asked what is wrong with their stores. The download fails either way.
                 if hasWaited, !busy.isEmpty { _ = try? await StoreCheck(context).run(busy, asksUnknown: true) }
+                // A look finds the same out for an own store, and a bucket's next one may be minutes away.
+                if hasWaited, !busy.isDisjoint(with: context.stores.ids) { await context.stores.lookAgain.value() }
                 return nil
             }
             hasWaited = true

@@ -208,7 +208,10 @@ struct ChunkDownload<Value: Sendable> {
         }
         switch error {
         case RetrievalError.wrongBytes: return "\(name) sent corrupt data"
-        case RetrievalError.notHeld: return "\(name) does not have it"
+        case RetrievalError.notHeld:
+            // A store's index lacks the chunks of packs that could not be read.
+            let unread = context.stores[node]?.record.failures.of(.listing)?.problem
+            return unread.map { "\(name) cannot find it: \($0)" } ?? "\(name) does not have it"
         case RetrievalError.damaged: return "\(name) reports that its replica is damaged"
         case RetrievalError.busy:
             guard record.isStoreUnusable, let fault = record.reportedStore.fault else {
