@@ -178,6 +178,43 @@ import Testing
         }
     }
 
+    @Test func aStoreIsBehindWhenASnapshotNeedsWhatItHasDropped() async throws {
+        try await withStore(isBucket: false, holders: 1) { small in
+            let films = try await small.backUp("/films", 3_000_000, seed: 3)
+            let film = try #require(try await small.home.catalog.allSnapshots().first)
+            try await small.home.perform(ForgetRequest(snapshots: [films.description]))
+            _ = try await small.backUp("/photos", 2_000_000, seed: 2)
+            let owner = try await small.home.node().owner()
+            try await owner.catchUpStores { _ in }
+            try #require(try await owner.currentStores() == [small.id])
+            // The friend still has the film, so no upload finds the store full.
+            #expect(try await owner.bringBack(film) { _ in } == 0)
+            #expect(try await owner.context.storesWithNewestHead().isEmpty)
+            try await owner.catchUpStores { _ in }
+            #expect(try await owner.currentStores().isEmpty)
+        }
+    }
+
+    @Test(arguments: [false, true]) func aFullStoreKeepsItsLastWholeSnapshotUntilAsked(isBucket: Bool) async throws {
+        try await withStore(isBucket: isBucket, holders: 1) { small in
+            let old = try await small.backUp("/films", 3_000_000, seed: 1)
+            let owner = try await small.home.node().owner()
+            let snapshot = try #require(try await small.home.catalog.allSnapshots().first)
+            let content = try await ManifestReader(owner.context).root(of: snapshot).parts.joined().map(\.id)
+            _ = try await small.backUp("/films", 2_500_000, seed: 2)
+            try await owner.forget([old]) { _ in }
+            _ = try await owner.prune(isDry: false) { _ in }
+            try await owner.catchUpStores { _ in }
+            #expect(try await small.home.catalog.chunks(content).isEmpty)
+            #expect(try await small.home.catalog.pendingReleases()[small.id]?.bytes ?? 0 > 3_000_000)
+            let status = try #require(try await owner.storeStatuses()?.first)
+            #expect(status.isFull && !status.isCurrent)
+            #expect(status.hint?.contains("`quloud prune --make-room small`") == true)
+            try await small.home.perform(PruneRequest(makesRoomIn: "small"))
+            #expect(try await owner.currentStores() == [small.id] && owner.fullStores.isEmpty)
+        }
+    }
+
     @Test func onlyAFullQuotaCallsForMoreQuota() {
         for limit in SpaceLimit.allCases {
             let shortage = SpaceShortage(.member, limit: limit)

@@ -79,7 +79,7 @@ package struct HeadKeeper: Sendable {
         let history = try await context.historyChunks().map(\.id)
         let replicas = try await context.catalog.replicas(of: history)
         let kept = try await stores.concurrently { store -> NodeID? in
-            let isComplete = summary.lacking(at: store.id) <= store.record.outOfReach
+            let isComplete = try await isReady(store, for: head, lacking: summary.lacking(at: store.id))
             let hasHistory = history.allSatisfy {
                 replicas[$0, default: []].contains { $0.node == store.id && $0.state.counts }
             }
@@ -91,11 +91,22 @@ package struct HeadKeeper: Sendable {
             try await context.catalog.noteHead(head.sequence, keptBy: [store.id], notBy: [])
             try await context.note(about: store.id) { record in
                 record.owner = context.keys.headKey
+                record.keepsOldSnapshots = false
                 if isComplete { record.currentAt = context.time.now }
             }
             return store.id
         }
         return Set(kept.compactMap(\.self))
+    }
+
+    /// Whether the store has all data that can be had. A head replaces its snapshots, so that must include a whole one.
+    private func isReady(_ store: KnownStore, for head: HeadRecord, lacking: Int) async throws -> Bool {
+        guard lacking > 0 else { return true }
+        guard lacking <= store.record.outOfReach else { return false }
+        guard let kept = try await context.headsAtStores()[store.id], kept < head.sequence else { return true }
+        let snapshots = try await context.catalog.allSnapshots().complete
+        guard !snapshots.isEmpty else { return true }
+        return try await context.store(store.id, hasWholeOneOf: snapshots)
     }
 
     /// Tells whoever recovers with the words of these keys that there are newer ones. No catalog has that head: it is no part of the history

@@ -38,7 +38,7 @@ extension FillStores {
     /// What a store that has gone without some chunks is to get. It may have dropped the others for lack of space, and
     /// would fill up with them again. Nil for everything.
     func wantedChunks(for store: KnownStore) async throws -> WantedChunks? {
-        guard store.record.outOfReach > 0, try await context.catalog.unlearnt().isEmpty,
+        guard store.record.lacksChunks, try await context.catalog.unlearnt().isEmpty,
             try await context.catalog.custody().isLearnt
         else { return nil }
         var wanted = WantedChunks(context)

@@ -38,11 +38,14 @@ package struct FillStores: Sendable {
 
     private func fill(_ store: KnownStore) async throws -> Int {
         guard try await context.catalog.summary().lacking(at: store.id) > 0 else {
-            if store.record.outOfReach > 0 { try await context.note(about: store.id) { $0.outOfReach = 0 } }
+            if store.record.lacksChunks {
+                try await context.note(about: store.id) { ($0.outOfReach, $0.hasDroppedChunks) = (0, false) }
+            }
             return 0
         }
         let outOfReach = Latest(0)
-        // A backup that ends between two slices fills the store with what it needs itself.
+        // A backup that ends between two slices fills the store with what it needs itself, and counts for itself.
+        let head = try await context.catalog.head()?.sequence
         let wanted = try await wantedChunks(for: store)
         let written = try await upload(to: store) { run, supply in
             for start in stride(from: 0, through: try await context.catalog.lastChunkNumber(), by: Self.stretch) {
@@ -50,7 +53,9 @@ package struct FillStores: Sendable {
                 outOfReach.update { $0 += missed }
             }
         }
-        try await context.note(about: store.id) { $0.outOfReach = outOfReach.value }
+        if try await context.catalog.head()?.sequence == head || !store.record.hasDroppedChunks {
+            try await context.note(about: store.id) { $0.outOfReach = outOfReach.value }
+        }
         if written > 0 {
             let text = "wrote \(Wording.count(written, "chunk")) that it lacked"
             observer(.note(Note(.ownStoreCaughtUp, subject: "store \(store.store.name)", text)))

@@ -36,10 +36,18 @@ extension OwnerService {
         if try await freeSpace(in: due, observer) { try await fillStores(observer) }
     }
 
+    /// For a prune that the user has asked to make room in this store.
+    func giveUpOldSnapshots(in store: KnownStore, _ observer: @escaping Observer) async throws {
+        _ = try await freeSpace(in: [store], sparesSnapshot: false, observer)
+        try await fillStores(observer)
+    }
+
     /// Returns whether any space was freed. A failure is reported, and does not hide that the store is full.
-    func freeSpace(in stores: [KnownStore], for retried: RetriedWork? = nil, _ observer: @escaping Observer)
-        async throws -> Bool
-    {
+    /// - Parameter sparesSnapshot: leaves a store as it is if it would have no whole snapshot afterwards.
+    func freeSpace(
+        in stores: [KnownStore], for retried: RetriedWork? = nil, sparesSnapshot: Bool = true,
+        _ observer: @escaping Observer
+    ) async throws -> Bool {
         guard !stores.isEmpty else { return false }
         try await awaitCatalogCheck(observer)
         let context = await workContext()
@@ -50,8 +58,14 @@ extension OwnerService {
                     try await StorePrune(context, running: running, retried: retried)
                 }
                 var hasFreed = false
-                for store in stores where try await freeSpace(in: store, by: prune, context, observer) {
-                    hasFreed = true
+                for store in stores {
+                    let keepsOld = sparesSnapshot ? try await !prune.sparesSnapshot(at: store.id) : false
+                    try await context.note(about: store.id) { $0.keepsOldSnapshots = keepsOld }
+                    if keepsOld {
+                        if try await emptyTrash(of: store) > 0 { hasFreed = true }
+                    } else if try await freeSpace(in: store, by: prune, context, observer) {
+                        hasFreed = true
+                    }
                 }
                 return hasFreed
             }

@@ -7,10 +7,11 @@ import QuloudServices
 struct PruneCommand: Command {
     var isDry = false
     var dropsUnfinished = false
+    var makesRoomIn: String?
 
     static let definition = CommandDefinition(
         name: "prune", summary: "free the space used by data that no snapshot needs",
-        options: [Option("dry-run", letter: "n"), Option("unfinished")],
+        options: [Option("dry-run", letter: "n"), Option("unfinished"), Option("make-room", value: "STORE")],
         help: """
             Usage: quloud prune [options]
 
@@ -26,19 +27,21 @@ struct PruneCommand: Command {
               --unfinished        also prune data from failed or interrupted backups. The next backup could
                                   otherwise resume from it. To free the space before the deletion lock
                                   expires, the holder's operator must first run `quloud holdings unlock NAME`
+              --make-room STORE   delete the pruned data from this full disk or bucket now, even if that
+                                  leaves it without a whole snapshot until it has caught up
 
             Examples:
               quloud prune --dry-run
               quloud prune
             """
     ) { arguments throws(UsageError) in
-        PruneCommand(isDry: arguments.flag("dry-run"), dropsUnfinished: arguments.flag("unfinished"))
+        PruneCommand(isDry: arguments.flag("dry-run"), dropsUnfinished: arguments.flag("unfinished"), makesRoomIn: arguments.value("make-room"))
     }
 }
 
 extension PruneCommand {
     func run(_ session: Session) async throws {
-        let report = try await session.perform(PruneRequest(isDry: isDry, dropsUnfinished: dropsUnfinished))
+        let report = try await session.perform(PruneRequest(isDry: isDry, dropsUnfinished: dropsUnfinished, makesRoomIn: makesRoomIn))
         if isDry { return session.output.result(report, text: report.text) }
         try session.conclude(report, text: report.text, nil)
     }

@@ -19,6 +19,8 @@ package struct SpaceShortage: Sendable, Equatable {
     package var isExport = false
     /// The largest partial snapshot, which nothing forgets by itself while its backup fails.
     package var partial: SnapshotID?
+    /// The name of an own store that would have no whole snapshot without its pruned data.
+    package var keepingOldSnapshots: String?
 
     package init(_ kind: DestinationKind, limit: SpaceLimit?) { (self.kind, self.limit) = (kind, limit) }
 
@@ -73,6 +75,10 @@ package struct SpaceShortage: Sendable, Equatable {
     }
 
     private var forgetting: String {
+        if let name = keepingOldSnapshots {
+            return "delete its old snapshots with `quloud prune --make-room \(name)` (it keeps them because it has "
+                + "no newer one in full, and it will have none until that fits)"
+        }
         let first = partial.map { ", such as the partial snapshot \($0.short)" } ?? ""
         return "back up less, or forget snapshots\(first) (under Backups in the web UI, or with `quloud snapshots` and "
             + "`quloud forget ID`); the next backup frees their space"
@@ -112,6 +118,7 @@ extension KnownStore {
         shortage.sharesDisk = record.sharesDisk
         shortage.lock = .seconds(store.site.lockSeconds)
         shortage.keepsVersions = record.traits.isVersioned
+        shortage.keepingOldSnapshots = record.keepsOldSnapshots ? store.name : nil
         return shortage
     }
 }

@@ -14,6 +14,10 @@ package struct StoreRecord: Observation, Equatable {
     package var owner: HeadKey?
     /// Chunks that the last catch-up could get from nowhere.
     package var outOfReach = 0
+    /// It has dropped chunks for lack of space that others still have, and that a later snapshot may need.
+    package var hasDroppedChunks = false
+    /// It is full, and keeps pruned data because it would have no whole snapshot without.
+    package var keepsOldSnapshots = false
     /// It is on the disk of the data directory, or of a backup set.
     package var sharesDisk = false
     package var listedAt: Timestamp?
@@ -33,6 +37,8 @@ package struct StoreRecord: Observation, Equatable {
     package var emptiedAt: Timestamp?
     /// What checks have downloaded from a bucket since the current period began.
     package var sample: Sample
+
+    var lacksChunks: Bool { outOfReach > 0 || hasDroppedChunks }
 
     package struct Sample: Sendable, Equatable {
         package var since: Timestamp
@@ -85,6 +91,9 @@ package struct StoreRecord: Observation, Equatable {
         let fileSystemID = try reader.longText()
         fileSystem = fileSystemID.isEmpty ? nil : fileSystemID
         emptiedAt = try moment()
+        guard reader.remaining > 0 else { return }
+        let space = try reader.raw(2).map { $0 == 1 }
+        (hasDroppedChunks, keepsOldSnapshots) = (space[0], space[1])
     }
 
     private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
@@ -119,5 +128,6 @@ package struct StoreRecord: Observation, Equatable {
         }
         writer.put(long: (fileSystem ?? "").utf8)
         writer.put(emptiedAt ?? Timestamp(milliseconds: 0))
+        writer.put(raw: [hasDroppedChunks, keepsOldSnapshots].map { UInt8($0 ? 1 : 0) })
     }
 }

@@ -22,6 +22,20 @@ package struct StorePrune: Sendable {
         (self.context, self.wanted, lastUnneeded) = (context, wanted, retried?.lastChunkBefore ?? .max)
     }
 
+    /// Whether a recovery from the store alone would still find a whole snapshot, even if nothing more fits afterwards.
+    /// Also true if the store loses none, or if the user has forgotten them all: retention never does.
+    package func sparesSnapshot(at store: NodeID) async throws -> Bool {
+        let present = try await context.catalog.allSnapshots().complete
+        guard !present.isEmpty, try await !context.storesWithNewestHead().contains(store) else { return true }
+        guard let heads = try await heads(at: store) else { return false }
+        guard let head = heads.first else { return true }
+        let listed = try await ChunkFetcher(context).snapshotList(in: head).snapshots.complete
+        let manifests = Set(present.map(\.manifest.id))
+        let staying = listed.filter { manifests.contains($0.manifest.id) }
+        guard staying.count < listed.count else { return true }
+        return try await context.store(store, hasWholeOneOf: staying)
+    }
+
     /// Has the catalog count the store's unneeded copies among its pending releases.
     package func dropCopies(at store: NodeID) async throws {
         for pages in [context.catalog.settledPages(), context.catalog.unfinishedPages()] {
@@ -42,15 +56,20 @@ package struct StorePrune: Sendable {
         _ = try await ReleaseChunks(context, for: shortage).release(at: store)
     }
 
-    /// The chunks of the snapshot list that the store's own head leads to. Nil if it does not answer, or its head is
-    /// under an earlier recovery phrase.
+    /// The chunks of the snapshot list that the store's own head leads to. Nil as for `heads(at:)`.
     private func list(at store: NodeID) async throws -> Set<ChunkID>? {
+        guard let heads = try await heads(at: store) else { return nil }
+        guard let head = heads.first else { return [] }
+        return Set(try await ChunkFetcher(context).listChunks(in: head).map(\.id))
+    }
+
+    /// The store's own head, if it has one. Nil if it does not answer, or its head is under an earlier recovery phrase.
+    private func heads(at store: NodeID) async throws -> [HeadContent]? {
         let survey = HeadSurvey(context)
         try await survey.ask([store])
         let owner = context.stores[store]?.record.owner ?? context.keys.headKey
         guard owner == context.keys.headKey, survey.kept[store] != nil else { return nil }
-        guard let head = survey.found.first else { return [] }
-        return Set(try await ChunkFetcher(context).listChunks(in: context.keys.content(of: head.record)).map(\.id))
+        return try survey.found.prefix(1).map { try context.keys.content(of: $0.record) }
     }
 
     private func unneeded(in page: [NumberedChunk]) -> [ChunkID] {
@@ -95,7 +114,10 @@ package struct StorePrune: Sendable {
         try await context.catalog.letGo(onlyHere)
         guard !alsoElsewhere.isEmpty else { return }
         // The store lacks these from now on, and is not behind for it.
-        try await context.note(about: store) { [count = alsoElsewhere.count] in $0.outOfReach += count }
+        try await context.note(about: store) { [count = alsoElsewhere.count] record in
+            record.outOfReach += count
+            record.hasDroppedChunks = true
+        }
         try await context.catalog.letGo(alsoElsewhere.map { ReplicaID($0, at: store) })
     }
 }

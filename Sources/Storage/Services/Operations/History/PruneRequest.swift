@@ -12,17 +12,26 @@ package struct PruneRequest: Operation {
     package var isDry: Bool
     /// Also drops the uploads of backups that made no snapshot. Optional, because older commands do not send it.
     package var dropsUnfinished: Bool?
+    /// An own store that is to delete pruned data even if it then has no whole snapshot.
+    package var makesRoomIn: String?
 
-    package init(isDry: Bool = false, dropsUnfinished: Bool = false) {
-        (self.isDry, self.dropsUnfinished) = (isDry, dropsUnfinished)
+    package init(isDry: Bool = false, dropsUnfinished: Bool = false, makesRoomIn: String? = nil) {
+        (self.isDry, self.dropsUnfinished, self.makesRoomIn) = (isDry, dropsUnfinished, makesRoomIn)
     }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> PruneReport {
         let owner = try node.owner()
+        let store = try makesRoomIn.map(owner.store(named:))
+        if let store, store.writable == nil {
+            throw Failure(
+                .failed, "cannot make room in store \(store.store.name): it cannot be written to now",
+                hint: "`quloud stores` says why")
+        }
         let (result, took) = try await owner.timed {
             try await owner.prune(
                 isDry: isDry, dropsUnfinished: dropsUnfinished == true, observer: OperationEvent.observer(emit))
         }
+        if let store, !isDry { try await owner.giveUpOldSnapshots(in: store, OperationEvent.observer(emit)) }
         if dropsUnfinished == true {
             for partial in try await owner.context.catalog.allSnapshots().partial {
                 let text =
