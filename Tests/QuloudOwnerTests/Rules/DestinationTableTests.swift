@@ -207,7 +207,7 @@ struct DestinationTableTests {
             // Until a check has confirmed a peer's silence.
             case .away: kind.isPeer ? Self.all : [.repair, .restore]
             case .unresponsive: kind.isPeer ? Self.all : [.repair]
-            case .emptied: kind.isPeer ? [.repair, .deduplication] : [.repair]
+            case .emptied: kind.isPeer ? [.repair, .deduplication] : []
             case .refused: kind.isPeer ? [] : [.repair]
             }
         let record = Subject(kind, in: state).record

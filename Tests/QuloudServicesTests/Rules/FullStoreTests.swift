@@ -50,14 +50,15 @@ import Testing
         }
     }
 
-    private func withStore(isBucket: Bool, holders: Int = 0, _ body: (Small) async throws -> Void) async throws {
+    private func withStore(isBucket: Bool, holders: Int = 0, role: StoreRole = .extra, _ body: (Small) async throws -> Void) async throws {
         try await Home.with(holders: holders) { home in
             (home.settings.isAlone, home.sets) = (holders == 0, [])
             let reserve = isBucket ? 0 : OwnStore.reserve(sharesDisk: false)
             let place = InMemoryStorePlace(isBucket: isBucket, totalBytes: reserve + 4_000_000)
             let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
-            let store = OwnStore(
+            var store = OwnStore(
                 "small", id: try NodeKeys(secret: secret).id, at: StoreSite(isBucket ? "s3://b" : "/b"))
+            store.role = role
             let context = try await home.node().owner().context
             let key = try StoreKeyFile(.init(secret: secret, name: "small"), for: context.keys)
             place.change { ($0.id, $0.files) = (store.id, [StoreKeyFile.name: key.bytes]) }
@@ -212,6 +213,21 @@ import Testing
             #expect(status.hint?.contains("`quloud prune --make-room small`") == true)
             try await small.home.perform(PruneRequest(makesRoomIn: "small"))
             #expect(try await owner.currentStores() == [small.id] && owner.fullStores.isEmpty)
+        }
+    }
+
+    @Test func theReplicasOfAnEmptiedStoreAreMadeAgainElsewhere() async throws {
+        try await withStore(isBucket: true, holders: 3, role: .counted) { small in
+            _ = try await small.backUp("/letters", 100_000, seed: 1)
+            let context = try await small.context
+            #expect(try await context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty)
+            small.place.change { $0.id = nil }
+            await context.stores.lookAgain.value()
+            #expect(try await Heal(context, tree: small.home.tree) { _ in }.run().replicasPlaced > 0)
+            #expect(try await context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty)
+            small.place.change { $0.id = small.id }
+            await context.stores.lookAgain.value()
+            #expect(try await context.catalog.summary().stores.map(\.role) == [.counted])
         }
     }
 

@@ -21,7 +21,7 @@ extension DestinationRecord {
             return !isRemoved && (purpose != .restore || !isOffline)
         }
         switch purpose {
-        case .repair: return role == .counted
+        case .repair: return role == .counted && state != .emptied
         case .restore: return state == .away ? !isOverdue : mayRead
         // A replica on a disk that is away cannot be passed on to the one that is here.
         case .deduplication: return mayRead && reachability.value != .unchecked && reachability.value != .opening

@@ -141,6 +141,9 @@ actor StoreSocket {
         context.stores.change(id) { $0.ejectedAt = nil }
         if known.record.emptiedAt == nil {
             guard try await isEmptied(known, finding: other) else { return await detach(as: .unplugged) }
+            // Repair goes by the catalog's counts. Opening the store gives it its role back.
+            let held = try await context.catalog.summary().stores.first { $0.holder.node.id == id }
+            if let held, held.role == .counted { try await context.catalog.setRole(.extra, of: held.holder.node) }
             try await context.note(about: id) { [now = context.time.now] in $0.emptiedAt = now }
             tell(.ownStoreFailed, Failure.emptied(known.store).message)
         }

@@ -141,8 +141,8 @@ extension OwnerContext {
         guard chunks.allSatisfy(\.isThere) else { return false }
         let away = stores.all.filter { $0.attached == nil || !$0.status.replicasCount(for: .deduplication) }
         guard !away.isEmpty else { return true }
-        // The catalog counts the replicas of these stores among the live ones.
-        let counted = away.count { $0.status.replicasCount(for: .repair) }
+        // The catalog may count the replicas of these stores among the live ones.
+        let counted = away.count { $0.store.role == .counted }
         let doubtful = chunks.filter { $0.spareNow < ($0.pieces == nil ? counted : 0) }.map(\.id)
         guard !doubtful.isEmpty else { return true }
         let absent = Set(away.map(\.id))
