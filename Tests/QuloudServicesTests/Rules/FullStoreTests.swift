@@ -50,7 +50,9 @@ import Testing
         }
     }
 
-    private func withStore(isBucket: Bool, holders: Int = 0, role: StoreRole = .extra, _ body: (Small) async throws -> Void) async throws {
+    private func withStore(
+        isBucket: Bool, holders: Int = 0, role: StoreRole = .extra, _ body: (Small) async throws -> Void
+    ) async throws {
         try await Home.with(holders: holders) { home in
             (home.settings.isAlone, home.sets) = (holders == 0, [])
             let reserve = isBucket ? 0 : OwnStore.reserve(sharesDisk: false)

@@ -157,13 +157,13 @@ package struct HistoryWriter: Sendable {
 
     /// `nil` when somebody else wrote history since the draft was begun.
     func sign(_ draft: Draft) async throws -> Written? {
-        let head = try HeadKeeper(context).next(after: draft.previous, content: draft.content)
-        var ring: [UInt8]?
-        if case .keys = draft.change { ring = try await context.vaults.sealed() }
         // A new manifest may lead to chunks that a full store has dropped. Its next catch-up counts them again.
         for store in context.stores.all where store.record.hasDroppedChunks && !draft.adding.isEmpty {
             try await context.note(about: store.id) { $0.outOfReach = 0 }
         }
+        let head = try HeadKeeper(context).next(after: draft.previous, content: draft.content)
+        var ring: [UInt8]?
+        if case .keys = draft.change { ring = try await context.vaults.sealed() }
         let isNewest = try await context.catalog.advance(
             to: head, after: draft.previous?.mark, adding: draft.adding, forgetting: draft.forgetting, ring: ring,
             custody: draft.custody, at: context.time.now)

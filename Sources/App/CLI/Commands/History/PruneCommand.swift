@@ -35,13 +35,16 @@ struct PruneCommand: Command {
               quloud prune
             """
     ) { arguments throws(UsageError) in
-        PruneCommand(isDry: arguments.flag("dry-run"), dropsUnfinished: arguments.flag("unfinished"), makesRoomIn: arguments.value("make-room"))
+        PruneCommand(
+            isDry: arguments.flag("dry-run"), dropsUnfinished: arguments.flag("unfinished"),
+            makesRoomIn: arguments.value("make-room"))
     }
 }
 
 extension PruneCommand {
     func run(_ session: Session) async throws {
-        let report = try await session.perform(PruneRequest(isDry: isDry, dropsUnfinished: dropsUnfinished, makesRoomIn: makesRoomIn))
+        let report = try await session.perform(
+            PruneRequest(isDry: isDry, dropsUnfinished: dropsUnfinished, makesRoomIn: makesRoomIn))
         if isDry { return session.output.result(report, text: report.text) }
         try session.conclude(report, text: report.text, nil)
     }
