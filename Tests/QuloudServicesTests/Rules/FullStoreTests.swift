@@ -233,6 +233,26 @@ import Testing
         }
     }
 
+    @Test func aDiskThatCannotGetTheNewDataKeepsItsOldSnapshot() async throws {
+        try await withStore(isBucket: false, holders: 1) { small in
+            let old = try await small.backUp("/letters", 100_000, seed: 1)
+            let owner = try await small.home.node().owner()
+            small.place.change { $0.id = nil }
+            await owner.context.stores.lookAgain.value()
+            _ = try await small.backUp("/letters", 100_000, seed: 2)
+            try await owner.forget([old]) { _ in }
+            _ = try await owner.prune(isDry: false) { _ in }
+            small.home.tree.remove("/letters/file")
+            small.home.holders[0].blobs.setAbsent(true)
+            small.place.change { $0.id = small.id }
+            await owner.context.stores.lookAgain.value()
+            try await owner.catchUpStores { _ in }
+            try #require(owner.context.stores[small.id]?.record.outOfReach ?? 0 > 0)
+            #expect(try await owner.context.storesWithNewestHead().isEmpty)
+            #expect(try await small.home.catalog.pendingReleases()[small.id]?.bytes ?? 0 > 100_000)
+        }
+    }
+
     @Test func onlyAFullQuotaCallsForMoreQuota() {
         for limit in SpaceLimit.allCases {
             let shortage = SpaceShortage(.member, limit: limit)

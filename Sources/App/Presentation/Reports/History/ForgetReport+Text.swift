@@ -4,7 +4,9 @@ import QuloudServices
 extension ForgetReport {
     package func text(_ time: TimeText) -> String {
         let lines = forgotten.map { "forgot snapshot \($0.line(time))" }
-        let next = "run `quloud prune` to free the space; until then, `quloud undelete` can bring a snapshot back"
+        let next =
+            "run `quloud prune` to free the space; until then, `quloud undelete` can bring a snapshot back, "
+            + "unless a full store has deleted its data"
         return (lines + [next]).joined(separator: "\n")
     }
 
