@@ -52,8 +52,6 @@ extension Audit {
 
     func isUnasked(_ node: NodeID) -> Bool { result.unasked[node] != nil }
 
-    var wasBrokerAway: Bool { !result.unasked.isEmpty || context.client.partialBroadcasts > partialBroadcasts }
-
     /// For work that a later run can make up for: the audit goes on if its holder is out of reach.
     func reaching(_ node: NodeID?, _ work: @Sendable () async throws -> Void) async throws {
         if try await unlessOutOfReach(work) == nil, let node { leaveUnasked(node) }
@@ -62,10 +60,10 @@ extension Audit {
     /// Those of the nodes that let a challenge go by on purpose: they answer otherwise, or were gone right after the
     /// challenge before too. A node that dies does that only once.
     func evading(among owing: Set<NodeID>) async throws -> Set<NodeID> {
-        let partialBroadcasts = context.client.partialBroadcasts
+        let outages = context.client.outagesFromNow()
         let here = try await Discovery(context).holders(expecting: owing, isForThem: true).map(\.node)
         // Without the broker, a node that is gone may only have lost its link.
-        let mayHide = isScheduled && context.client.partialBroadcasts == partialBroadcasts
+        let mayHide = isScheduled && !outages.cutBroadcast
         let gone = mayHide ? owing.subtracting(here) : []
         let hiding = gone.filter { context.destinations[$0].hasVanished }
         context.destinations.apply(.vanished, to: gone)

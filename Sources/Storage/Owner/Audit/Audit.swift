@@ -30,8 +30,7 @@ package actor Audit {
     /// Nodes that answered a challenge in this run.
     var answering: Set<NodeID> = []
     var result = AuditResult()
-    /// As the client had counted them when this run was made.
-    let partialBroadcasts: Int
+    let outages: Outages
     private let isFromSource: Bool
     var rule = ProofRule(fromSource: false)
     /// Whether the catalog knows every chunk that the history leads to; nil until a stray makes that matter.
@@ -52,7 +51,7 @@ package actor Audit {
     ) {
         isFromSource = fromSource
         self.context = context
-        partialBroadcasts = context.client.partialBroadcasts
+        outages = context.client.outagesFromNow()
         self.observer = observer
         resealer = SourceResealer(context, tree: tree)
         rolls = RollCall(context)
@@ -96,7 +95,7 @@ package actor Audit {
         }
         if context.settings.grace <= Self.shortGrace { try await waitOutGrace() }
         progress.finish()
-        result.wasBrokerAway = wasBrokerAway
+        result.wasBrokerAway = !result.unasked.isEmpty || outages.cutBroadcast
         if case .due = scope, result.challenged == 0, result.givenUp == 0 { return result }
         try await context.catalog.note(
             AuditNote(

@@ -21,6 +21,7 @@ package struct DestinationClient: Asking, Broadcast {
         let outage = OutageClock()
         /// Times the outages in which no holder is linked either.
         let isolation = OutageClock()
+        /// Counts the broadcasts that only the linked holders heard.
         let partialBroadcasts = Atomic(0)
 
         init(broker: BrokerChannel, links: (any DirectLinks)?, table: SharedDestinationTable) {
@@ -162,9 +163,6 @@ package struct DestinationClient: Asking, Broadcast {
         }
         return Array(heard.all.prefix(limit))
     }
-
-    /// Rises with each broadcast that only the linked holders heard. The silence of the others says nothing about them.
-    package var partialBroadcasts: Int { network.partialBroadcasts.load(ordering: .sequentiallyConsistent) }
 
     /// A node without a network goes by its own clock.
     package func brokerTime() async throws(FabricError) -> Timestamp {

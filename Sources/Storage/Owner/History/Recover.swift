@@ -78,15 +78,12 @@ package struct Recover: Sendable {
     private func connectedHolders() async throws -> Set<NodeID> {
         let start = context.time.uptime
         while true {
-            let mended = context.broker.mended
+            let outages = context.client.outagesFromNow()
             let announced = Set(try await Discovery(context).holders().map(\.node))
             let strangers = context.settings.strangers?.listed.sorted().prefix(Roster.membersMax) ?? []
             let unheard = members.union(strangers).subtracting(announced)
             let here = announced.union(await Greeting(context).ask(unheard.sorted()).keys)
-            guard context.broker.mended != mended, context.time.uptime - start < RecoveryWait.timeout else {
-                return here
-            }
-            // The broker has just come back, and so will its members.
+            guard outages.peersAreReconnecting, context.time.uptime - start < RecoveryWait.timeout else { return here }
             try await context.time.sleep(for: RecoveryWait.reconnectTime / 2)
         }
     }

@@ -6,7 +6,7 @@ extension OwnerContext {
     func askWhileConnected<Answer: Sendable>(
         _ node: NodeID, _ ask: @Sendable (_ timeout: Duration) async throws(FabricError) -> Answer
     ) async throws(FabricError) -> Answer {
-        let (start, mended) = (time.uptime, broker.mended)
+        let (start, outages) = (time.uptime, client.outagesFromNow())
         var timeout = settings.placement.headPatience
         while true {
             do throws(FabricError) {
@@ -14,9 +14,8 @@ extension OwnerContext {
             } catch {
                 guard destinations[node].recovery == .awaited, !Task.isCancelled, error.isSilence else { throw error }
                 let waited = time.uptime - start
-                // Members reconnect some seconds after the broker is back.
                 let mayReturn =
-                    waited < RecoveryWait.reconnectTime && (error.kind == .nobody || broker.mended != mended)
+                    waited < RecoveryWait.reconnectTime && (error.kind == .nobody || outages.peersAreReconnecting)
                 let isConnected = mayReturn ? true : await Greeting(self).isConnected(node)
                 guard isConnected, waited < RecoveryWait.timeout else {
                     destinations.apply(.recovery(.givenUp), to: node)

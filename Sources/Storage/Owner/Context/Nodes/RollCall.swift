@@ -36,7 +36,7 @@ package struct RollCall: Sendable {
     ///   is the reason: then nothing is known of anybody.
     package func run(asksEverybody: Bool = false, expecting others: Set<NodeID> = []) async throws -> Roll {
         try await dropRetired()
-        let (askedAt, partial) = (context.time.uptime, context.client.partialBroadcasts)
+        let (askedAt, outages) = (context.time.uptime, context.client.outagesFromNow())
         let holding = Set(try await context.catalog.nextAudits().keys)
         // Who was given up has nothing that counts, and may be back.
         let expected = holding.union(try await recentlyGivenUp()).union(others)
@@ -64,7 +64,7 @@ package struct RollCall: Sendable {
         roll.present.subtract(roll.unusable)
         context.note(found.filter { !roll.unusable.contains($0.node) }, askedAt: askedAt)
         try await note(answered: roll.present)
-        guard context.client.partialBroadcasts == partial || !context.client.bypassesBroker else {
+        guard outages.everybodyHeard else {
             roll.unasked = holding.subtracting(roll.present)
             destinations.firstCheck.fulfil(.success(()))
             return roll

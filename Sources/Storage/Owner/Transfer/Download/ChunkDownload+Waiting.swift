@@ -26,12 +26,7 @@ extension ChunkDownload {
         }
         guard searches, networkError == nil else { return nil }
         // The chunk is not lost because those that could be asked do not have it.
-        if isIncomplete || context.client.partialBroadcasts != partialBroadcasts,
-            let patient = context.client.patientPolicy
-        {
-            (context, isIncomplete) = (context.with(patient), false)
-            return try await persist(searches: true)
-        }
+        if beginWaitingForUnasked() { return try await persist(searches: true) }
         context.faults.noteFailure()
         return nil
     }

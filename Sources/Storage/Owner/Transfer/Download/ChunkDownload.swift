@@ -6,14 +6,14 @@ import QuloudCore
 /// over. Only if none returns it is anybody waited for. So a destination that hangs costs one timeout while another can
 /// serve. Each step returns nil if it did not get the chunk.
 struct ChunkDownload<Value: Sendable> {
-    var context: OwnerContext
+    private(set) var context: OwnerContext
     /// The uptime at which the work began that needs the chunk.
     let workStart: Duration
     let chunk: ChunkHandle
     /// 0 if it is not known.
     let size: Int
     private let body: @Sendable (UnsafeRawBufferPointer) -> Value
-    let partialBroadcasts: Int
+    private let outages: Outages
 
     private var replicas: [Replica]?
     /// The destinations that may have it, best first.
@@ -22,7 +22,7 @@ struct ChunkDownload<Value: Sendable> {
     private var failures: [NodeID: any Error] = [:]
     private var metDamage = false
     /// A holder without a link could not be asked, because the broker is away.
-    var isIncomplete = false
+    private(set) var isIncomplete = false
     /// What keeps all peers from being asked. Own stores are asked all the same.
     var networkError: FabricError?
 
@@ -32,7 +32,7 @@ struct ChunkDownload<Value: Sendable> {
     ) {
         (context, workStart) = (fetcher.context, fetcher.start)
         (self.chunk, self.size, self.body) = (chunk, size, body)
-        partialBroadcasts = context.client.partialBroadcasts
+        outages = context.client.outagesFromNow()
     }
 
     var destinations: SharedDestinationTable { context.destinations }
@@ -137,6 +137,13 @@ struct ChunkDownload<Value: Sendable> {
             }
             return nil
         }
+    }
+
+    /// Has further requests wait for the peers that could not be asked. False if there are none, or that is no use.
+    mutating func beginWaitingForUnasked() -> Bool {
+        guard isIncomplete || !outages.everybodyHeard, let patient = context.client.patientPolicy else { return false }
+        (context, isIncomplete) = (context.with(patient), false)
+        return true
     }
 
     private mutating func note(_ refusal: RetrievalError, by node: NodeID, isNews: Bool) async throws(CatalogError) {
