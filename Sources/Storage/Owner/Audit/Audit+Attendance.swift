@@ -18,15 +18,16 @@ extension Audit {
     /// Brings the table up to date. Returns the nodes that are there, and can prove nothing.
     func look(_ scope: Scope) async throws -> Set<NodeID> {
         if case .stored = scope { return [] }
-        do {
-            let roll = if case .due = scope { try await rolls.run(atMost: Self.rollAge) } else { try await rolls.run() }
-            take(roll)
-            try await passOver(roll.clocksOff)
-            return roll.incompatible.union(roll.clocksOff.keys)
-        } catch  where context.client.goesOnWithStores(after: error) {
-            for node in try await context.holdingNodes() { leaveUnasked(node) }
-            return []
-        }
+        if let unfit = try await context.client.askingPeers({ try await self.checkPeers(for: scope) }) { return unfit }
+        for node in try await context.holdingNodes() { leaveUnasked(node) }
+        return []
+    }
+
+    private func checkPeers(for scope: Scope) async throws -> Set<NodeID> {
+        let roll = if case .due = scope { try await rolls.run(atMost: Self.rollAge) } else { try await rolls.run() }
+        take(roll)
+        try await passOver(roll.clocksOff)
+        return roll.incompatible.union(roll.clocksOff.keys)
     }
 
     /// Nodes whose clocks are off can prove nothing. Unless it may be this machine's clock, that counts as a silence: nobody

@@ -224,9 +224,7 @@ package struct Backup: Sendable {
         let renewal = Latest(RenewLeases.Renewal())
         // What is taken for stored must stay so, also for whoever backs up without a node that runs.
         let renew: AsyncWork<Void> = {
-            do { renewal.set(try await RenewLeases(context).renewal()) } catch
-                where context.client.goesOnWithStores(after: error)
-            {}
+            _ = try await context.client.askingPeers { renewal.set(try await RenewLeases(context).renewal()) }
         }
         do {
             let (draft, placement) = try await running(until: checkpoints.watchForStop) {

@@ -6,7 +6,10 @@ extension DestinationClient {
     /// For how long this work waits for the broker.
     package var brokerPatience: Duration { policy.goesOnWithStores ? .zero : settings.brokerPatience }
 
-    package var waitsForBroker: Bool { brokerPatience > .zero }
+    private var waitsForBroker: Bool { brokerPatience > .zero }
+
+    /// Whether this work can count on peers: there are some, and an outage is waited out.
+    var reliesOnPeers: Bool { !settings.isAlone && waitsForBroker }
 
     /// Whether this work goes on with the linked holders.
     package var bypassesBroker: Bool { fallbackLinks != nil }
@@ -25,20 +28,28 @@ extension DestinationClient {
 
     /// For work that own stores can do by themselves: if the broker is away now, it is not waited for.
     package func policyWithStores() async -> RequestPolicy {
-        guard !settings.isAlone, policy.exportDisk == nil, hasOpenStores(), waitsForBroker else { return policy }
+        guard reliesOnPeers, policy.exportDisk == nil, hasOpenStores() else { return policy }
         let answer = try? await time.limit(.seconds(5)) { [network] in try await network.broker.brokerTime() }
         var chosen = policy
         chosen.goesOnWithStores = answer == nil
         return chosen
     }
 
-    /// Whether work can go on with own stores after this error.
-    package func goesOnWithStores(after error: any Error) -> Bool {
-        (error as? FabricError)?.isOfBroker == true && hasOpenStores()
+    /// Runs the peers' part of some work. Nil if they cannot be asked, and the work can go on with own stores.
+    func askingPeers<Value: Sendable>(_ part: @Sendable () async throws -> Value) async throws -> Value? {
+        do { return try await part() } catch let error as FabricError where error.isOfBroker && hasOpenStores() {
+            return nil
+        }
     }
 
-    /// Whether a request that the broker failed leaves other holders to ask.
-    package func reachesOthersWithoutBroker() async -> Bool { await fallbackLinks?.reachesAnyHolder() == true }
+    /// Who could not be asked.
+    enum Unasked { case somePeers, allPeers }
+
+    /// Nil if the error is not that of an outage.
+    func unasked(after error: any Error) async -> Unasked? {
+        guard (error as? FabricError)?.isOfBroker == true else { return nil }
+        return await fallbackLinks?.reachesAnyHolder() == true ? .somePeers : .allPeers
+    }
 
     /// For callers who should not wait out an outage. Any other error is left for the real work to meet and report.
     package func isBrokerAway(for patience: Duration) async throws -> Bool {

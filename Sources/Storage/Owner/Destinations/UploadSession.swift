@@ -43,6 +43,14 @@ package final class UploadSession: Sendable {
         isUploading || offersUnderWay.value > 0 && !limits.isEmpty && (isLocal || !client.network.watch.isInTrouble)
     }
 
+    /// For how long an interruption of the way to peers is waited out.
+    var patience: Duration { client.brokerPatience }
+
+    /// Why nothing gets through to peers now, if that is not their fault.
+    var obstacle: FabricError? {
+        client.network.watch.isAway ? FabricError(.unreachable, "the broker is unreachable") : nil
+    }
+
     /// Rises when tickets may have been lost: the broker was away, or a link broke before its holder had the chunks.
     package var disruptions: Int {
         isLocal ? 0 : client.network.watch.mended + (client.network.links?.interruptions ?? 0)

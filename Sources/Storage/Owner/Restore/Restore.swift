@@ -82,10 +82,10 @@ package struct Restore: Sendable {
 
     /// Nothing is risked by reading with the time of others; with a time of its own, nobody answered.
     private func compareClocks() async throws {
-        let discovery = Discovery(context.with(context.policy.overLinks))
-        do {
-            if context.clock.finding == .unknown { _ = try await discovery.holders(expecting: discovery.expected()) }
-        } catch  where context.client.goesOnWithStores(after: error) {}
+        if context.clock.finding == .unknown {
+            let discovery = Discovery(context.with(context.policy.restoring))
+            _ = try await context.client.askingPeers { try await discovery.holders(expecting: discovery.expected()) }
+        }
         if let note = context.clock.warning("restoring") { observer(.note(note)) }
     }
 
@@ -109,15 +109,15 @@ package struct Restore: Sendable {
         let start = context.time.uptime
         do {
             chunk.plaintext.fulfil(.success(try await fetcher.open(chunk.ref)))
-        } catch let error as FabricError where error.isOfBroker {
-            guard await context.links?.reachesAnyHolder() == true else {
-                chunk.plaintext.fulfil(.failure(error))
-                throw error
-            }
-            let reason = "no directly linked holder returned it, and the others cannot be asked: \(error)"
-            chunk.plaintext.fulfil(.failure(ChunkUnavailable(chunk: chunk.ref.id, attempts: [reason])))
         } catch {
-            chunk.plaintext.fulfil(.failure(error))
+            let unasked = await fetcher.context.client.unasked(after: error)
+            if unasked == .somePeers {
+                let reason = "no directly linked holder returned it, and the others cannot be asked: \(error)"
+                chunk.plaintext.fulfil(.failure(ChunkUnavailable(chunk: chunk.ref.id, attempts: [reason])))
+            } else {
+                chunk.plaintext.fulfil(.failure(error))
+            }
+            if unasked == .allPeers { throw error }
         }
         return context.time.uptime - start
     }

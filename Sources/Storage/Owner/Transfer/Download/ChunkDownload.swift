@@ -128,7 +128,7 @@ struct ChunkDownload<Value: Sendable> {
             failures[node] = error
             switch error {
             case let error as FabricError where error.isOfBroker:
-                let leavesOthers = await context.client.reachesOthersWithoutBroker()
+                let leavesOthers = await context.client.unasked(after: error) == .somePeers
                 if leavesOthers { isIncomplete = true } else { networkError = error }
             case let error as FabricError where error.isSilence:
                 destinations.apply(.download(.timedOut(after: context.time.uptime - start)), to: node)

@@ -67,7 +67,7 @@ package struct ChunkFetcher: Sendable {
         guard context.policy.asksHolders else { throw ChunkUnavailable(chunk: chunk.id, attempts: []) }
         var download = ChunkDownload(self, chunk, size: size, body: body)
         // A disk is faster than any peer, but a drill is to test the peers. Downloads from a bucket cost money.
-        let hasPeers = !context.settings.isAlone && context.client.waitsForBroker
+        let hasPeers = context.client.reliesOnPeers
         if context.settings.usesKeptChunks || !hasPeers,
             let value = try await download.askStores(withBuckets: !hasPeers)
         {

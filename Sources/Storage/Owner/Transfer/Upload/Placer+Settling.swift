@@ -63,7 +63,7 @@ extension Placer {
         let patience = target.settings.placement.returnPatience
         guard patience > .zero, !confirming.isDisjoint(with: flight.placement.asked) else { return false }
         let isStranded = needsAll && flight.placement.holders.isEmpty && flight.order.chunk.piece == nil
-        let longest = min(target.settings.placement.strandedPatience, context.client.brokerPatience)
+        let longest = min(target.settings.placement.strandedPatience, session.patience)
         return context.time.uptime - quiet.since < (isStranded ? longest : patience)
     }
 

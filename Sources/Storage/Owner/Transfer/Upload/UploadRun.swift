@@ -214,9 +214,7 @@ final class UploadRun: Sendable {
             let isHopeless = StallRule.isOverdue(wait) && !placer.target.isPeers
             guard await othersCanGoOn(without: number) || isHopeless else { continue }
             await placer.noteTooSlow()
-            if placer.target.isPeers, context.broker.isAway {
-                throw FabricError(.unreachable, "the broker is unreachable")
-            }
+            if placer.target.isPeers, let obstacle = placer.session.obstacle { throw obstacle }
             let silence = placer.target.isPeers ? "no holder has responded" : "it has not responded"
             throw FabricError(.timeout, "\(silence) for \(Wording.count(wait.idle.components.seconds, "second"))")
         }
