@@ -15,7 +15,7 @@ struct ReaderHeads: Sendable {
     ) async throws -> Set<NodeID> {
         let replicas = try await context.catalog.replicas(of: [chunk.id])[chunk.id, default: []]
         return try await withThrowingTaskGroup(of: NodeID?.self) { group in
-            for node in replicas.filter(\.state.counts).map(\.node) where context.stores.isPeer(node) {
+            for node in replicas.filter(\.state.counts).map(\.node) where context.kind(of: node).isInNetwork {
                 group.addTask { try await put(content, sealing, keys, chunk.handle, at: node) ? node : nil }
             }
             return try await group.compactMap { $0 }.reduce(into: []) { $0.insert($1) }

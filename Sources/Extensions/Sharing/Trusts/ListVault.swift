@@ -54,7 +54,8 @@ package struct ListVault: Sendable {
         guard let list = try await pointer(record)?.list else { return nil }
         let offline = HolderStates(try await context.catalog.summary(), in: context).offline
         let replicas = try await context.catalog.replicas(of: [list.id])[list.id, default: []]
-        return Set(replicas.filter(\.state.counts).map(\.node)).subtracting(offline).filter(context.stores.isPeer)
+        let holders = Set(replicas.filter(\.state.counts).map(\.node)).subtracting(offline)
+        return holders.filter { context.kind(of: $0).isInNetwork }
     }
 
     private func pointer(_ record: TrustRecord) async throws -> VaultPointer? {

@@ -9,7 +9,7 @@ extension Audit {
     func mayChallenge(_ node: NodeID) -> Bool {
         guard nodes[node] != nil, !isUnasked(node), unanswered[node] == nil else { return false }
         let record = context.destinations[node]
-        guard record.isJudgedBySilence else { return record.mayRead && !result.unansweredStores.contains(node) }
+        guard record.kind.isJudgedBySilence else { return record.mayRead && !result.unansweredStores.contains(node) }
         guard present.contains(node) else { return record.missedAt == nil }
         // It is there, but may have let a challenge go by a moment ago.
         return !record.hasMissedCheck(since: context.time.uptime - context.settings.retryAfter)

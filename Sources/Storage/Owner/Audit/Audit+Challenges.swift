@@ -18,7 +18,7 @@ extension Audit {
                 waiting.append(replica)
             } else if isUnasked(replica.node) {
                 result.unasked[replica.node, default: 0] += 1
-            } else if context.destinations[replica.node].isJudgedBySilence {
+            } else if context.destinations[replica.node].kind.isJudgedBySilence {
                 result.note(unanswered: replica)
             }
         }
@@ -92,7 +92,7 @@ extension Audit {
         if left.isUnasked || isUnasked(node) {
             result.unasked[node, default: 0] += asked.count
             uncount(asked.count)
-        } else if context.destinations[node].isJudgedBySilence {
+        } else if context.destinations[node].kind.isJudgedBySilence {
             unanswered[node, default: []] += asked
         } else {
             result.unansweredStores.insert(node)

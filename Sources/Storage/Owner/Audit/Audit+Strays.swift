@@ -15,7 +15,7 @@ extension Audit {
         // A store with an older head needs what that leads to.
         let current = try await context.storesWithNewestHead().intersection(context.stores.writable.map(\.id))
         for holder in summary.byNode + summary.stores.map(\.holder) where answering.contains(holder.node.id) {
-            let (node, keepsAll) = (holder.node.id, context.destinations[holder.node.id].keepsAllChunks)
+            let (node, keepsAll) = (holder.node.id, context.destinations[holder.node.id].kind.keepsAllChunks)
             let isLarge = holder.replicas.counting >= context.settings.largeFrom
             // A holder that was not asked may keep the head that shows this catalog to be old.
             let releases = isLarge && result.unasked.isEmpty && (!keepsAll || current.contains(node))
@@ -49,7 +49,7 @@ extension Audit {
 
     /// Returns how many copies the holder proved.
     private func recordNeeded(_ chunks: [CatalogChunk], at holder: KnownNode) async throws -> Int {
-        let inStore = context.destinations[holder.id].keepsAllChunks
+        let inStore = context.destinations[holder.id].kind.keepsAllChunks
         // Peers count with the pieces of an erasure-coded chunk, and stores with the whole of it.
         let needed = chunks.filter {
             SurplusRule.isNeeded($0, inStore: inStore) && (inStore ? $0.piece == nil : $0.pieces == nil)
@@ -66,9 +66,8 @@ extension Audit {
 
     private func tell(found count: Int, at node: NodeID) {
         guard count > 0 else { return }
-        let subject = context.stores[node].map { "store \($0.store.name)" } ?? "node \(node.short)"
         let text = "proved \(Wording.count(count, "replica")) that the catalog did not list"
-        observer(.note(Note(.copiesFound, subject: subject, text)))
+        observer(.note(Note(.copiesFound, subject: context.subject(node), text)))
     }
 
     /// Nil if the node does not answer.

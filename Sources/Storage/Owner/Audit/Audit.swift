@@ -109,7 +109,7 @@ package actor Audit {
             switch scope {
             case .all(let node) where node == store.id: true
             case .stored: true
-            case .all, .due, .sample: !context.destinations[store.id].isBilledForProofs
+            case .all, .due, .sample: !context.destinations[store.id].kind.isBilled
             }
         }.compactMap { $0.attached?.node }
     }
@@ -130,7 +130,7 @@ package actor Audit {
         let resting = table.nodes { $0.hasMissedCheck(since: uptime - context.settings.retryAfter) }
         let isDue = try await context.catalog.nextAudits().contains { $0.value <= now && !resting.contains($0.key) }
         if isDue { return true }
-        for store in context.stores.attached where table[store.id].mayRead && !table[store.id].isBilledForProofs {
+        for store in context.stores.attached where table[store.id].mayRead && !table[store.id].kind.isBilled {
             if try await !context.catalog.replicasDue(by: now, on: store.id, limit: 1).isEmpty { return true }
         }
         let present = table.lastCheck(since: uptime - RollCall.every * 2)?.present ?? []
@@ -167,7 +167,7 @@ package actor Audit {
     ) async throws -> [Replica] {
         let doubled = try await otherPieces(besides: replicas.filter { !$0.state.counts }, chunks)
         func isSurplus(_ replica: Replica) -> Bool {
-            guard !replica.state.counts, !context.destinations[replica.node].keepsAllChunks else { return false }
+            guard !replica.state.counts, !context.destinations[replica.node].kind.keepsAllChunks else { return false }
             return doubled.contains(replica.id) || chunks[replica.chunk].map { $0.liveReplicas >= $0.quorum } ?? false
         }
         let surplus = replicas.filter(isSurplus)

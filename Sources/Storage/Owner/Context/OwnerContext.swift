@@ -163,8 +163,8 @@ package final class OwnerContext: Sendable {
 
     /// For requests that only read, which go by the clock of the node that is asked.
     func peers(readingFrom node: NodeID?) -> PeerClient {
-        let isPeer = node.map(stores.isPeer) ?? true
-        return PeerClient(client, clock: isPeer ? clock.reading(from: node) : clock, entropy: entropy)
+        let hasOwnClock = node.map { kind(of: $0).isInNetwork } ?? true
+        return PeerClient(client, clock: hasOwnClock ? clock.reading(from: node) : clock, entropy: entropy)
     }
 }
 

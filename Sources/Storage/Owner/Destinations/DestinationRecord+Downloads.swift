@@ -15,19 +15,18 @@ extension DestinationRecord {
             case .unproved: (0, 1 + draw)
             case .suspect: (1, draw)
             case .lost: (2, draw)
-            case nil: (kind == .disk ? 3 : 4, draw)
+            case nil: (kind.isOnThisMachine ? 3 : 4, draw)
             }
         return (answersPromptly ? 0 : 1, doubt, paces.downloadRank, order)
     }
-
-    /// For the first request. A bucket repeats by itself what its provider asks to have repeated.
-    var firstDownloadTimeout: Duration { kind == .bucket ? DownloadWait.budget : DownloadWait.first }
 
     /// For a request after all others have failed. A disk may have to spin up, or read a sector again and again.
     func lastDownloadTimeout(within budget: Duration) -> Duration { kind.isPeer ? budget : kind.busyDeadline }
 
     /// What its line needs for a chunk, on top of a timeout.
-    var downloadAllowance: Duration { kind == .disk ? .zero : paces.download.allowance(for: Limits.sealedChunkSizeMax) }
+    var downloadAllowance: Duration {
+        kind.isOnThisMachine ? .zero : paces.download.allowance(for: Limits.sealedChunkSizeMax)
+    }
 
     /// A slow line could explain its silence, because nothing has come over it yet.
     var isOnTrial: Bool { kind.isPeer && paces.download.speed == nil }

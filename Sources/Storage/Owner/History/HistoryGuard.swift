@@ -90,7 +90,7 @@ package actor HistoryGuard {
                 continue
             }
             // The listing of an own store tells exactly what it has lost.
-            if context.destinations[node].isJudgedBySilence,
+            if context.destinations[node].kind.isJudgedBySilence,
                 try await StoreCheck(context).suspect(reverted: node, to: head)
             {
                 hasFoundReverted = true

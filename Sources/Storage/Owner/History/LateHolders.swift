@@ -10,7 +10,7 @@ struct LateHolders: Sendable {
 
     /// - Parameter asked: the holders whose heads the recovery has compared.
     init(_ context: OwnerContext, members: Set<NodeID>, besides asked: Set<NodeID>) async throws {
-        let holding = try await context.holdingNodes().filter { context.destinations[$0].isInNetwork }.subtracting(
+        let holding = try await context.holdingNodes().filter { context.destinations[$0].kind.isInNetwork }.subtracting(
             asked)
         let candidates = members.subtracting(asked).union(holding)
         connected = Set(await Greeting(context).ask(candidates.sorted()).keys)

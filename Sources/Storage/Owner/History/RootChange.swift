@@ -29,7 +29,7 @@ package struct RootChange: Sendable {
         // While too few have the new head, the old words must lead somewhere.
         if copies.kept.count >= min(next.settings.copies, try await next.holdingNodes().count) {
             try? await HeadKeeper(former).takeLeave(
-                after: last, for: next.keys.headKey, at: copies.kept.filter { next.destinations[$0].isInNetwork })
+                after: last, for: next.keys.headKey, at: copies.kept.filter { next.destinations[$0].kind.isInNetwork })
         }
         return copies
     }

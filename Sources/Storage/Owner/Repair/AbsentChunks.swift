@@ -22,7 +22,7 @@ struct AbsentChunks: Sendable {
     /// Those that the catalog lists at a peer that answers.
     private func listed(_ chunks: [CatalogChunk]) async throws -> Set<ChunkID> {
         let offline = HolderStates(try await context.catalog.summary(), in: context).offline
-        let skipped = offline.union(context.destinations.nodes { !$0.kind.isPeer || !$0.answersPromptly })
+        let skipped = offline.union(context.destinations.nodes { !$0.kind.isInNetwork || !$0.answersPromptly })
         let replicas = try await context.catalog.replicas(of: chunks.map(\.id)).values.joined()
         return Set(replicas.filter { $0.state.counts && !skipped.contains($0.node) }.map(\.chunk))
     }

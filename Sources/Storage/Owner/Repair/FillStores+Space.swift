@@ -29,7 +29,7 @@ extension FillStores {
     /// Whether a store that lacks nothing is still full.
     func isStillFull(_ store: KnownStore) async throws -> Bool {
         guard store.status.writability.value == .full else { return false }
-        guard store.status.kind == .disk else {
+        guard store.store.kind.reportsSpace else {
             return context.time.uptime - (store.status.writability.since?.uptime ?? .zero) < Self.capRemembered
         }
         return try await !Discovery(context).ask(store.id, missedAfter: nil).takesChunks

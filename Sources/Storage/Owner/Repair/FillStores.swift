@@ -23,7 +23,7 @@ package struct FillStores: Sendable {
         var written = 0
         // Disks first: they can supply a bucket.
         let stores = context.stores.writable.filter { retriesFailed || $0.status.writability.value != .failing }
-        for store in stores.filter({ !$0.store.site.isBucket }) + stores.filter(\.store.site.isBucket) {
+        for store in stores.filter({ !$0.store.kind.isBilled }) + stores.filter(\.store.kind.isBilled) {
             do {
                 written += try await fill(store)
                 if try await !isStillFull(store) { context.destinations.apply(.writeSucceeded, to: store.id) }

@@ -68,7 +68,7 @@ package struct Discovery: Sendable {
                     let all = found.add(one)
                     // Neither holders at this site nor strangers may get the first chunks for being fast.
                     let takers = all.filter {
-                        $0.takesChunks && !context.settings.isThisSite($0.label) && !context.isStranger($0.node)
+                        $0.takesChunks && !context.settings.isThisSite($0.label) && context.kind(of: $0.node).isTrusted
                     }
                     if takers.count == quorum, takers.last?.node == one.node {
                         Task { await first(Self.sorted(takers)) }
@@ -106,7 +106,7 @@ package struct Discovery: Sendable {
         context.clock.noteForReading(leads)
         let nodes = try await context.catalog.summary().byNode
         let proved = Set(nodes.filter { $0.replicas.valid > 0 }.map(\.node.id))
-        let friends = leads.filter { !context.isStranger($0.key) }
+        let friends = leads.filter { context.kind(of: $0.key).isTrusted }
         var words = friends.filter { proved.contains($0.key) }
         if friends.isEmpty, leads.values.contains(where: ClockRule.isOff) {
             // Strangers have no vote: they count only where they repeat what the broker says.

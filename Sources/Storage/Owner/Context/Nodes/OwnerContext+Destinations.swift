@@ -2,6 +2,19 @@ import QuloudCore
 
 /// What goes between the table of destinations and the rest of the context.
 extension OwnerContext {
+    /// Unlike the table, this knows a stranger that has not announced itself. An export's disk is a member.
+    package func kind(of node: NodeID) -> DestinationKind {
+        if let known = stores[node] { return known.store.kind }
+        return settings.strangers?.contains(node) == true && policy.exportDisk?.node != node ? .stranger : .member
+    }
+
+    package func isStranger(_ node: NodeID) -> Bool { kind(of: node) == .stranger }
+
+    /// Whether its announcements and receipts count. A stranger has no label, with which it could pose as a friend.
+    func believes(_ node: NodeID, labelled label: String) -> Bool {
+        kind(of: node).isTrusted || label.isEmpty && settings.strangers?.isListed(node) == true
+    }
+
     /// The answers to a request to all that was sent at the uptime `askedAt`.
     func note(_ announcements: [Announcement], askedAt: Duration) {
         destinations.update { $0.forgetSpace(besides: Set(announcements.map(\.node))) }
@@ -12,10 +25,15 @@ extension OwnerContext {
     }
 
     /// What the user calls a destination.
-    func name(of node: NodeID) -> String {
-        if isStranger(node) { return Strangers.namePrefix + node.short }
-        return stores[node]?.store.name ?? destinations.memberName.value(node) ?? "node \(node.short)"
+    func name(of node: NodeID) -> String { stores[node]?.store.name ?? peerName(of: node) ?? "node \(node.short)" }
+
+    /// Nil for a member whose name is not known.
+    func peerName(of node: NodeID) -> String? {
+        isStranger(node) ? Strangers.namePrefix + node.short : destinations.memberName.value(node)
     }
+
+    /// For the subject of a note.
+    func subject(_ node: NodeID) -> String { stores[node].map { "store \($0.store.name)" } ?? "node \(node.short)" }
 
     /// A sentence for each reason for which peers refuse this node. All strangers share theirs.
     package var refusalsByPeers: [String] {

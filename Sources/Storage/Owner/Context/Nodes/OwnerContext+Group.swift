@@ -12,9 +12,12 @@ extension OwnerContext {
     /// The nodes that are shown the custody log. One that has cosigned before stays a witness.
     func witnesses() async throws(CatalogError) -> [NodeID] {
         let group = try await holderGroup()
-        guard group.isLarge else { return group.known.filter { !isStranger($0) }.sorted() }
-        let earlier = try await catalog.witnessWords().map(\.witness)
-        return group.members.union(group.known.intersection(earlier)).filter { !isStranger($0) }.sorted()
+        var nodes = group.known
+        if group.isLarge {
+            let earlier = try await catalog.witnessWords().map(\.witness)
+            nodes = group.members.union(group.known.intersection(earlier))
+        }
+        return nodes.filter { kind(of: $0).isTrusted }.sorted()
     }
 }
 

@@ -129,7 +129,7 @@ package struct RollCall: Sendable {
     /// - Parameter heard: nodes that answered a moment ago, and need not be asked.
     /// - Returns: holders that could not be asked. Nothing is recorded against them, and nothing is known of them.
     func confirmHolders(besides heard: Set<NodeID>) async throws -> Set<NodeID> {
-        let heard = heard.filter(context.stores.isPeer)
+        let heard = heard.filter { context.kind(of: $0).isJudgedBySilence }
         try await dropRetired()
         let unheard = try await context.holdingNodes().subtracting(heard)
         let survey = HeadSurvey(context)
@@ -205,7 +205,7 @@ package struct RollCall: Sendable {
     /// Nobody hears these nodes any more: what they have is lost at once, and found again should they come back. Returns how many replicas.
     package func expel(_ nodes: Set<NodeID>) async throws(CatalogError) -> Int {
         // The node of a bucket that has become an own store may be removed from its network.
-        let nodes = nodes.filter(context.stores.isPeer)
+        let nodes = nodes.filter { context.kind(of: $0).isJudgedBySilence }
         destinations.apply(.removed, to: nodes)
         return try await declareLost(nodes)
     }

@@ -14,7 +14,7 @@ struct StoreCheck: Sendable {
     func run(_ nodes: Set<NodeID>, audited: Set<NodeID> = [], asksUnknown: Bool = false) async throws(CatalogError)
         -> Set<NodeID>
     {
-        let nodes = nodes.filter(context.stores.isPeer)
+        let nodes = nodes.filter { context.kind(of: $0).isJudgedBySilence }
         let known = try await context.profiles()
         let asked = nodes.filter { known[$0]?.has(.storeState) ?? asksUnknown }
         let answers = await Greeting(context).ask(asked.sorted())

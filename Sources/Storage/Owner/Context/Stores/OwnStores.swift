@@ -79,7 +79,7 @@ package final class OwnStores: Sendable {
     package func configure(_ stores: [OwnStore], records: [String: StoreRecord], now: Timestamp) {
         for id in ids.subtracting(stores.map(\.id)) { destinations.update { $0.forget(id) } }
         for store in stores {
-            destinations.apply(.configured(store.site.isBucket ? .bucket : .disk, role: store.role), to: store.id)
+            destinations.apply(.configured(store.kind, role: store.role), to: store.id)
         }
         known.update { all in
             all = stores.map { store in
@@ -100,8 +100,6 @@ package final class OwnStores: Sendable {
     package var writable: [KnownStore] { all.filter { $0.writable != nil } }
 
     package subscript(node: NodeID) -> KnownStore? { all.first { $0.id == node } }
-
-    package func isPeer(_ node: NodeID) -> Bool { self[node] == nil }
 
     package func change(_ node: NodeID, _ edit: (inout KnownStore) -> Void) {
         known.update { all in

@@ -124,7 +124,7 @@ package struct ReleaseChunks: Sendable {
     }
 
     private func needed(among chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID> {
-        let inStore = !context.destinations[node].kind.isPeer
+        let inStore = context.destinations[node].kind.keepsAllChunks
         let known = try await context.catalog.chunks(chunks).values
         let needed = known.filter { SurplusRule.isNeeded($0, inStore: inStore) }
         guard let shortage else { return Set(needed.map(\.id)) }

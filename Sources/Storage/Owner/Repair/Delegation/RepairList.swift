@@ -52,7 +52,7 @@ struct RepairList: Sendable {
         let replicas = try await context.catalog.replicas(of: chunks.map(\.id))
         return chunks.compactMap { chunk in
             let all = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
-            let holders = all.filter { context.destinations[$0].isInNetwork }
+            let holders = all.filter { context.destinations[$0].kind.isInNetwork }
             let counted = all.count { context.destinations[$0].role == .counted }
             let wanted = max(1, chunk.quorum - counted + holders.count)
             let siblings = rebuildsPieces ? chunk.piece.flatMap { pieces[$0.chunk] } ?? [] : []

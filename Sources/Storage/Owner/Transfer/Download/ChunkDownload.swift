@@ -63,10 +63,10 @@ struct ChunkDownload<Value: Sendable> {
     func isCounting(_ node: NodeID) -> Bool { replicas?.contains { $0.node == node && $0.state.counts } == true }
 
     /// Own stores are asked whatever the catalog says of them, since that costs next to nothing.
-    mutating func askStores(withBuckets: Bool) async throws -> Value? {
+    mutating func askStores(includingBilled: Bool) async throws -> Value? {
         let stores = context.stores.attached.map { (id: $0.id, status: $0.status) }.filter(\.status.answersPromptly)
-        for kind in withBuckets ? [DestinationKind.disk, .bucket] : [.disk] {
-            for store in stores where store.status.kind == kind {
+        for isBilled in includingBilled ? [false, true] : [false] {
+            for store in stores where store.status.kind.isBilled == isBilled {
                 if let value = try await askUnlessSilent(store.id) { return value }
             }
         }
@@ -101,7 +101,7 @@ struct ChunkDownload<Value: Sendable> {
     private mutating func askUnlessSilent(_ node: NodeID) async throws -> Value? {
         var isSilent: Bool { destinations[node].downloadWait.isSilent(at: context.time.uptime) }
         guard !isSilent else { return nil }
-        let timeout = destinations[node].firstDownloadTimeout
+        let timeout = destinations[node].kind.firstDownloadTimeout
         if destinations[node].isOnTrial {
             let (gate, bytes) = (destinations.trialGate(of: node), expectedBytes)
             try await gate.enter(bytes)
@@ -161,7 +161,7 @@ struct ChunkDownload<Value: Sendable> {
     /// The destination's line gets the time that it needs on top of the timeout.
     private func retrieve(from node: NodeID, within timeout: Duration) async throws -> Value {
         let (kind, time, size, body) = (destinations[node].kind, context.time, size, body)
-        let isLocal = kind.isPeer ? context.links?.isLocal(node) == true : kind == .disk
+        let isLocal = kind.isPeer ? context.links?.isLocal(node) == true : kind.isOnThisMachine
         let limit = isLocal ? nil : context.limits.down
         try await limit?.pass(size)
         let start = time.uptime

@@ -50,7 +50,7 @@ package struct ChunkFetcher: Sendable {
     func piece(_ piece: CatalogChunk, _ effort: Effort) async throws -> [UInt8] {
         var download = ChunkDownload(self, piece.handle, size: piece.sealedSize) { Array($0) }
         // A disk that a friend handed back has pieces.
-        if let bytes = try await download.askStores(withBuckets: true) { return bytes }
+        if let bytes = try await download.askStores(includingBilled: true) { return bytes }
         if let bytes = try await download.askKnown() { return bytes }
         if effort == .anywhere, let bytes = try await download.persist(searches: true) { return bytes }
         throw download.failure()
@@ -69,7 +69,7 @@ package struct ChunkFetcher: Sendable {
         // A disk is faster than any peer, but a drill is to test the peers. Downloads from a bucket cost money.
         let hasPeers = context.client.reliesOnPeers
         if context.settings.usesKeptChunks || !hasPeers,
-            let value = try await download.askStores(withBuckets: !hasPeers)
+            let value = try await download.askStores(includingBilled: !hasPeers)
         {
             return value
         }

@@ -98,7 +98,7 @@ actor CandidateSearch {
         let online = Set(answered.map(\.node))
         let missing = ((try? await context.holdingNodes()) ?? []).subtracting(online).filter(target.admits)
         // A holder that was upgraded since the last liveness check looks offline until it is greeted.
-        _ = try? await Greeting(context).incompatible(among: missing.filter(context.stores.isPeer))
+        _ = try? await Greeting(context).incompatible(among: missing.filter { context.kind(of: $0).isInNetwork })
         let known = (try? await context.catalog.summary().byNode) ?? []
         for holder in known where missing.contains(holder.node.id) {
             let node = holder.node

@@ -67,7 +67,7 @@ extension Placer {
         let draws = open.map { route.draw(for: $0.node, fresh: context.entropy.unit) }
         return CandidateOrder.order(
             open, outstanding: outstanding, count: order.wanted, draws: draws,
-            site: target.settings.site, strangers: Set(open.map(\.node).filter(context.isStranger)))
+            site: target.settings.site, strangers: Set(open.map(\.node).filter { !context.kind(of: $0).isTrusted }))
     }
 
     /// How many tickets each node has yet to answer.

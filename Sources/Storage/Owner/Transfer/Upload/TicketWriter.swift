@@ -76,7 +76,7 @@ struct TicketWriter: Sendable {
         let order = call.order
         let node: NodeID? = if case .node(let node) = call.address { node } else { nil }
         // A stranger must not learn the ids of the other holders.
-        let excluded = node.map(context.isStranger) == true ? [] : order.excluded
+        let excluded = node.map(context.kind)?.isTrusted == false ? [] : order.excluded
         return StoreRequest(
             chunk: order.chunk.id, node: node, size: order.sealed.count, slot: call.slot,
             lease: target.settings.lease, guardFor: target.settings.guardFor, retrievalKey: call.retrievalKey,

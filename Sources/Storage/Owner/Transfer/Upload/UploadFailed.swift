@@ -26,8 +26,7 @@ extension OwnStores {
 extension OwnerContext {
     /// Like `Failure(explaining:)`, with the names of the members that the error is about.
     func explain(_ error: any Error) -> Failure {
-        (error as? any PeerError)?.explain { isStranger($0) ? name(of: $0) : destinations.memberName.value($0) }
-            ?? Failure(explaining: error)
+        (error as? any PeerError)?.explain(naming: peerName) ?? Failure(explaining: error)
     }
 
     /// Why holders confirmed nothing. They are asked, since one whose store fails does not refuse.
@@ -38,7 +37,7 @@ extension OwnerContext {
 
     /// Why peers that are online take no data: they are full, cannot write, or have ignored an upload. Nil if there are none.
     package func obstaclesAtPeers(silent: Set<NodeID>) async throws(CatalogError) -> Failure? {
-        let online = destinations.nodes { $0.kind.isPeer && $0.freeBytes != nil }
+        let online = destinations.nodes { $0.kind.isInNetwork && $0.freeBytes != nil }
         try await StoreCheck(self).run(online)
         var causes: [any Error] = online.sorted().filter { destinations[$0].state == .readOnly }.compactMap(storeFault)
         for node in online.intersection(silent).sorted() where destinations[node].state == .ready {

@@ -30,7 +30,7 @@ struct UploadTarget: Sendable {
         local = holder.channel
         links = nil
         settings = context.settings.forStore
-        limits = store.store.site.isBucket ? [settings.up, context.limits.up].compactMap(\.self) : []
+        limits = store.store.kind.isOnThisMachine ? [] : [settings.up, context.limits.up].compactMap(\.self)
         admits = { $0 == store.id }
     }
 
