@@ -59,7 +59,7 @@ struct BackupProtection: Sendable {
 
     /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
     private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Int {
-        guard !context.settings.isAlone else { return 0 }
+        guard context.settings.owedByPeers > 0 else { return 0 }
         guard try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty else { return 0 }
         var wanted = WantedChunks(context)
         try await wanted.add(snapshot)

@@ -71,6 +71,8 @@ package struct OwnerSettings: Sendable {
     package var copies: Int { max(quorum, (pieces?.spare ?? 0) + 1) }
     /// Copies of the catalog head, the snapshot list and the custody log. A recovery of any set needs them.
     package var historyCopies: Int { max(copies, strongestCopies) }
+    /// How many replicas, or pieces, of a new chunk the peers owe.
+    var owedByPeers: Int { isAlone ? 0 : pieces?.total ?? copies }
     /// How many peers a change of the history has to reach.
     package var headQuorum: Int { isAlone ? 0 : copies }
 

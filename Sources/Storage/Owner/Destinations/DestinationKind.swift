@@ -38,6 +38,9 @@ package enum DestinationKind: String, CaseIterable, Sendable {
         }
     }
 
+    /// For a request after all others have failed. A disk may have to spin up, or read a sector again and again.
+    func lastDownloadTimeout(within budget: Duration) -> Duration { isPeer ? budget : busyDeadline }
+
     /// Whether it is checked for liveness, and a lasting silence loses its replicas. An own store may be away for weeks,
     /// and its listing tells exactly what it has lost.
     var isJudgedBySilence: Bool { isPeer }

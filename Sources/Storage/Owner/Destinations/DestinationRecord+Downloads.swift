@@ -20,14 +20,11 @@ extension DestinationRecord {
         return (answersPromptly ? 0 : 1, doubt, paces.downloadRank, order)
     }
 
-    /// For a request after all others have failed. A disk may have to spin up, or read a sector again and again.
-    func lastDownloadTimeout(within budget: Duration) -> Duration { kind.isPeer ? budget : kind.busyDeadline }
-
     /// What its line needs for a chunk, on top of a timeout.
     var downloadAllowance: Duration {
         kind.isOnThisMachine ? .zero : paces.download.allowance(for: Limits.sealedChunkSizeMax)
     }
 
     /// A slow line could explain its silence, because nothing has come over it yet.
-    var isOnTrial: Bool { kind.isPeer && paces.download.speed == nil }
+    var isOnTrial: Bool { kind.isInNetwork && paces.download.speed == nil }
 }

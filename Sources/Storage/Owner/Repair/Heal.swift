@@ -47,13 +47,13 @@ package struct Heal: Sendable {
         var result = HealResult()
         if !context.stores.isEmpty { try await LearnSnapshots(context).run() }
         let written = try await FillStores(context, tree: tree, turn: turn, observer: observer).run()
-        if context.settings.isAlone {
-            result.unrecoverable = try await chunksWithoutCopy()
-        } else {
+        if context.settings.owedByPeers > 0 {
             result = try await replaceAndMove()
+            result.replicasPlaced += try await copyOffSite()
+        } else {
+            result.unrecoverable = try await chunksWithoutCopy()
         }
         result.storeCopies = written
-        result.replicasPlaced += try await copyOffSite()
         result.fetchedBytes = await supply.fetchedBytes
         if result.replicasPlaced > 0 { try await spreadHead() }
         let summary = try await context.catalog.summary()
@@ -96,7 +96,7 @@ package struct Heal: Sendable {
 
     /// Copies at this site do not count while a holder elsewhere has space. Returns how many replicas were uploaded.
     private func copyOffSite() async throws -> Int {
-        guard !context.settings.site.isEmpty, !context.settings.isAlone else { return 0 }
+        guard !context.settings.site.isEmpty else { return 0 }
         let site = HolderStates(try await context.catalog.summary(), in: context).atThisSite
         let holding = site.intersection(try await context.holdingNodes())
         guard !holding.isEmpty, try await !Discovery(context).takers().isSubset(of: site) else { return 0 }

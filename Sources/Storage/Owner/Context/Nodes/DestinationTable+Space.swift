@@ -4,8 +4,8 @@ extension DestinationTable {
     /// A warning if `bytes` of new data would not fit at the redundancy of `settings`, unless they compress.
     package func spaceWarning(adding bytes: Int64, with settings: OwnerSettings) -> Note? {
         let free = records.values.compactMap(\.freeBytes).map(Double.init).sorted()
-        guard bytes > 0, let least = free.first, !settings.isAlone else { return nil }
-        let places = Double(min(settings.pieces?.total ?? settings.copies, free.count))
+        guard bytes > 0, let least = free.first else { return nil }
+        let places = Double(min(settings.owedByPeers, free.count))
         // No holder takes more than one copy, or one piece, of a chunk.
         let share = Double(bytes) / Double(settings.pieces?.needed ?? 1)
         guard free.reduce(0, { $0 + min($1, share) }) < share * places else { return nil }

@@ -41,11 +41,11 @@ package struct KnownStore: Sendable {
     /// Whether it has gone without catching up for longer than is normal.
     package func isOverdue(at now: Timestamp) -> Bool { now.since(record.currentAt ?? record.addedAt) > store.awayMax }
 
-    package var isOffSite: Bool { store.isOffSite && (store.site.isBucket || isUnplugged) }
+    package var isOffSite: Bool { store.isOffSite && (!store.kind.isOnThisMachine || isUnplugged) }
 
     /// Whether an intruder on this machine could not erase it.
     package func survivesBreakIn(at now: Timestamp) -> Bool {
-        guard store.site.isBucket else { return !record.sharesDisk && isUnplugged }
+        if store.kind.isOnThisMachine { return !record.sharesDisk && isUnplugged }
         return store.site.lockSeconds > 0 && record.traits.isLockProven && record.lockedUntil ?? now > now
     }
 

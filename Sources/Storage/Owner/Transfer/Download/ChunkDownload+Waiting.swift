@@ -37,7 +37,7 @@ extension ChunkDownload {
     private func retryTimeout(for node: NodeID) async throws -> Duration? {
         let record = destinations[node]
         switch record.downloadWait.retry(at: context.time.uptime, forWorkSince: workStart) {
-        case .within(let budget): return record.lastDownloadTimeout(within: budget)
+        case .within(let budget): return record.kind.lastDownloadTimeout(within: budget)
         case .notNow: return nil
         case .probe:
             destinations.apply(.download(.probed), to: node)
@@ -45,7 +45,7 @@ extension ChunkDownload {
         case .afresh(let ifAlive):
             let isFrozen = ifAlive ? try await isFrozen(node) : false
             destinations.apply(.download(isFrozen ? .probed : .restarted), to: node)
-            return isFrozen ? nil : record.lastDownloadTimeout(within: DownloadWait.second)
+            return isFrozen ? nil : record.kind.lastDownloadTimeout(within: DownloadWait.second)
         }
     }
 
