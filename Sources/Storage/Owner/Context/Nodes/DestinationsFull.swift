@@ -76,7 +76,7 @@ package struct SpaceShortage: Sendable, Equatable {
 
     private var forgetting: String {
         if let name = keepingOldSnapshots {
-            return "delete its old snapshots with `quloud prune --make-room \(name)` (it keeps them because it has "
+            return "delete its old snapshots with `quloud prune --make-room \(Wording.argument(name))` (it keeps them because it has "
                 + "no newer one in full, and it will have none until that fits)"
         }
         let first = partial.map { ", such as the partial snapshot \($0.short)" } ?? ""
