@@ -76,8 +76,8 @@ package struct SpaceShortage: Sendable, Equatable {
 
     private var forgetting: String {
         if let name = keepingOldSnapshots {
-            return "delete its old snapshots with `quloud prune --make-room \(Wording.argument(name))` (it keeps them because it has "
-                + "no newer one in full, and it will have none until that fits)"
+            return "delete its old snapshots with `quloud prune --make-room \(Wording.argument(name))` (it keeps "
+                + "them because it has no newer one in full, and it will have none until that fits)"
         }
         let first = partial.map { ", such as the partial snapshot \($0.short)" } ?? ""
         return "back up less, or forget snapshots\(first) (under Backups in the web UI, or with `quloud snapshots` and "
