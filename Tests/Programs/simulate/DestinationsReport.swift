@@ -19,21 +19,18 @@ enum DestinationsReport {
         let possible = cases.filter { $0.impossibility == nil }.enumerated()
             .filter { UInt64($0.offset) % step == seed % step }.map(\.element)
         var commands: Set<String> = []
-        var (failed, known) = (0, 0)
+        var failed = 0
         for cell in possible {
             if isVerbose { say("== \(cell.name)") }
             let result = Simulation.run(cell, seed: seed, isVerbose: isVerbose)
             commands.formUnion(result.commands)
-            let isKnown = result.problems == cell.knownProblem.map { [$0] }
-            if isKnown { known += 1 } else if !result.problems.isEmpty { failed += 1 }
-            say(
-                "\(result.problems.isEmpty ? "ok" : isKnown ? "KNOWN" : "FAILED") \(cell.name) (\(result.took.components.seconds) s)"
-            )
+            if !result.problems.isEmpty { failed += 1 }
+            say("\(result.problems.isEmpty ? "ok" : "FAILED") \(cell.name) (\(result.took.components.seconds) s)")
             for problem in result.problems { say("    " + problem.replacing("\n", with: " | ")) }
         }
         sayImpossible(cases)
         for command in commands.sorted() { say("hinted: \(command)") }
-        say("\(possible.count - failed - known) cases conform, \(known) have a known problem, and \(failed) fail")
+        say(failed == 0 ? "all \(possible.count) cases conform" : "\(failed) of \(possible.count) cases fail")
         return failed == 0 ? 0 : 1
     }
 

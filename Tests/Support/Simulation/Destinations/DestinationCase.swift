@@ -62,13 +62,6 @@ package struct DestinationCase: Sendable {
     package var coordinates: [String] { [route.rawValue, trouble.name, job.rawValue, company.rawValue] }
     package var name: String { coordinates.joined(separator: " ") }
 
-    /// A problem that is known and not fixed. It is printed, and does not fail the run.
-    package var knownProblem: String? {
-        // A repair serves own stores first, so it waits out a hung one, once, before it turns to the members.
-        let isAffected = route.isStore && trouble == .state(.unresponsive) && job == .repair && company == .besideMember
-        return isAffected ? "healthy destination: it waited 60 s" : nil
-    }
-
     /// Why no destination of this kind can have this trouble; nil if one can.
     package var impossibility: String? { trouble.impossibility(at: route) }
 }

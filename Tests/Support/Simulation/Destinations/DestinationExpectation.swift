@@ -35,6 +35,10 @@ struct DestinationExpectation: Sendable {
         self = Self(of: cell.trouble, at: cell.route)
         // An answer to a challenge has no room for the error number.
         if cell.trouble == .unreadable(.pack), cell.job == .audit { cause.append("could not read") }
+        // A repair leaves a store for the members before the store's deadline, when it is still only busy.
+        if cell.trouble == .state(.unresponsive), cell.job == .repair, cell.company == .besideMember {
+            cause.append("slow to respond")
+        }
         guard cell.job == .recovery else { return }
         // A new machine knows neither who held the data, nor on which file system a store was.
         if cell.route == .disk, cell.trouble == .state(.emptied) { self = Self(.all, cause: ["unplugged"]) }
