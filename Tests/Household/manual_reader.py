@@ -26,6 +26,7 @@ NOT_READ = {
         "databases": ["Containers and virtual machines"]},
     "a database server or btrfs; the story sources has its own lines": {
         "databases": ["PostgreSQL and MariaDB", "btrfs"]},
+    "a damaged disk; the story disk-damaged has its own lines": {"disks-and-buckets": ["When a store damages data"]},
     "ZFS or LVM": {"databases": ["ZFS and LVM"]},
     "an S3 server; the bucket stories have their own lines": {
         "disks-and-buckets": ["Add a bucket", "Protect a store from ransomware", "Convert a bucket node"]},
