@@ -329,9 +329,11 @@ EVENTS = [
     the_machine_is_recovered_from_the_disk_alone,
     the_last_good_dump_is_back,
 ]
+# Each takes minutes at any size. The story store-states has both faults, on less data.
+LONG_FORM_ONLY = [the_disk_hangs_for_a_night, the_disk_is_emptied_by_mistake]
 
 
-def live(home):
+def live(home, events=EVENTS):
     """Each event builds on those before it, so the first failure ends the story."""
     done = []
 
@@ -339,7 +341,7 @@ def live(home):
         event(home)
         done.append(event)
 
-    for event in EVENTS:
+    for event in events:
         yield functools.update_wrapper(functools.partial(happen, event), event)
         if event not in done:
             raise Failed("the later events were left out")
@@ -352,7 +354,8 @@ def long_size():
 
 
 def short_form(internet):
-    return live(Household(internet, SHORT, Figures(internet.folder), None))
+    events = [event for event in EVENTS if event not in LONG_FORM_ONLY]
+    return live(Household(internet, SHORT, Figures(internet.folder), None), events)
 
 
 def long_form(internet):
