@@ -45,7 +45,7 @@ package final class BrokerHost: Sendable {
         let host = FabricHost(
             node: context.keys.id, name: name, signing: keys.signing, address: addresses.current()[0],
             channel: JoinChannel(authority: authority))
-        let record = Latest(try context.state.members.read() ?? HostRecord())
+        let record = Latest(try context.state.hostRecord(at: context.time.now))
         let coHosts = (try? context.state.cluster.read()) ?? CoHostList()
         let takeover = Latest<Takeover?>(nil)
         service = HubService(

@@ -71,6 +71,8 @@ extension CustodyEntryReport {
             "repair token \(shortID(String(about.dropFirst(ExtensionRecord.repairToken.count)))) was given or revoked"
         case .extended where about.hasPrefix(ExtensionRecord.expelled):
             "the stranger with the id or seat \(shortID(String(about.dropFirst(ExtensionRecord.expelled.count)))) was expelled"
+        case .extended where about == ExtensionRecord.network:
+            "this machine's role in its network was saved for recovery"
         case .extended: "an entry from a newer version of quloud: \(about)"
         case nil: kind
         }

@@ -8,9 +8,11 @@ package enum ExtensionRecord {
     package static let repairToken = "repair/token/"
     /// Followed by a stranger's node id, or by the hash of its seat.
     package static let expelled = "strangers/expelled/"
+    /// The whole name. Its content is a `NetworkRole`.
+    package static let network = "network/role"
 
     package static func isKnown(_ name: String) -> Bool {
-        [jobPolicy, worker, repairToken, expelled].contains { name.utf8.starts(with: $0.utf8) }
+        [jobPolicy, worker, repairToken, expelled, network].contains { name.utf8.starts(with: $0.utf8) }
     }
 }
 
