@@ -50,8 +50,9 @@ import Testing
         #expect(DueRule().next(schedule, now: now) == now)
         #expect(DueRule(newest: Self.time("2026-12-13T02:30")).next(schedule, now: now) <= now)
         #expect(DueRule(newest: now).next(schedule, now: now) == Self.time("2026-12-19T02:30"))
-        #expect(
-            DueRule(newest: Self.time("2031-01-01T00:00")).next(schedule, now: now) == Self.time("2026-12-19T02:30"))
+        // By more than the scheduler's random delay.
+        let afterWrongClock = DueRule(newest: Self.time("2031-01-01T00:00")).next(schedule, now: now)
+        #expect(now.since(afterWrongClock) > .seconds(120))
     }
 
     @Test func whatFailedIsTriedLessAndLessOften() throws {
@@ -61,5 +62,7 @@ import Testing
         #expect(rule.next(schedule, now: now) == now.advanced(by: .seconds(300)))
         rule.failures = 50
         #expect(rule.next(schedule, now: now) == now.advanced(by: .seconds(3600)))
+        rule.lastFailure = Self.time("2031-01-01T00:00")
+        #expect(rule.next(schedule, now: now) <= now)
     }
 }

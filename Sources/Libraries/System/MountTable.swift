@@ -19,6 +19,11 @@ package enum MountTable {
         package let folder: [UInt8]
         /// "/dev/sda1", "nas:/photos".
         package let source: String
+        /// "ext4", "zfs".
+        package var type = ""
+
+        /// All datasets of a ZFS pool are on the same disks; nil for another file system.
+        package var zfsPool: Substring? { type == "zfs" ? source.prefix { $0 != "/" && $0 != "@" } : nil }
     }
 
     /// The mount that an absolute path without links lies on. Touches no file system but /proc.
@@ -40,6 +45,7 @@ package enum MountTable {
                 continue
             }
             found = Mount(id: id, folder: folder, source: String(decoding: plain(fields[dash + 2]), as: UTF8.self))
+            found?.type = String(decoding: fields[dash + 1], as: UTF8.self)
         }
         return found
     }

@@ -7,8 +7,22 @@ package enum BlockDisk {
     package static func isSame(_ first: String, _ second: String) -> Bool {
         guard let (one, other) = both(first, second, mount(holding:)) else { return false }
         if one.id == other.id { return true }
-        if let (disk, otherDisk) = both(one.source, other.source, disk(of:)) { return disk == otherDisk }
+        if let (pool, otherPool) = both(one, other, \.zfsPool) { return pool == otherPool }
+        if let (disks, others) = both(one.source, other.source, disks(under:)) {
+            return !disks.isDisjoint(with: others)
+        }
         return one.source == other.source && one.source.hasPrefix("/dev/")
+    }
+
+    /// The disks of a device, looking through LVM and encryption. A RAID array counts as one disk.
+    private static func disks(under source: String) -> Set<String>? {
+        let device = source.hasPrefix("/dev/") ? resolved(source) ?? source : source
+        guard let disk = disk(of: device) else { return nil }
+        guard device.hasPrefix("/dev/dm-"),
+            let parts = try? FileDescriptor.open(Array("\(disk)/slaves".utf8), O_RDONLY | O_DIRECTORY).names(),
+            !parts.isEmpty
+        else { return [disk] }
+        return Set(parts.flatMap { disks(under: "/dev/" + String(decoding: $0, as: UTF8.self)) ?? [] })
     }
 
     /// The mount point that a folder depends on, if nothing is mounted there: one from the file system table, or an empty
@@ -76,7 +90,7 @@ package enum BlockDisk {
         return String(cString: real)
     }
 
-    private static func both<Value>(_ first: String, _ second: String, _ find: (String) -> Value?) -> (Value, Value)? {
+    private static func both<Key, Value>(_ first: Key, _ second: Key, _ find: (Key) -> Value?) -> (Value, Value)? {
         guard let one = find(first), let other = find(second) else { return nil }
         return (one, other)
     }

@@ -50,6 +50,7 @@ struct OwnerComponent: Component {
             }
             applied.set(configuration)
             keeper.set(stores)
+            if environment.isDaemon { role.service.sets.expectFirstBackups(at: role.service.context.time.uptime) }
             slot.set(role)
             do { try await retirement.catchUp() } catch {
                 environment.logger.tellFailure(of: "retiring former members", error)
@@ -57,8 +58,10 @@ struct OwnerComponent: Component {
             await giveUpFormerPeers(of: role.service, configuration)
             startup.ready()
             async let following: Void = followMembers(of: role)
+            async let examining: Void = followSets(with: stores)
             try await role.finishOpening(with: lateCheck)
             await following
+            await examining
         } catch {
             failure = error
         }
@@ -78,6 +81,7 @@ struct OwnerComponent: Component {
             return false
         }
         if !new.owner.readOnly { try await service.context.catalog.setQuorum(to: new.owner.quorum) }
+        if environment.isDaemon { service.sets.expectFirstBackups(at: service.context.time.uptime) }
         service.sets.all = new.backups.map(BackupSet.init)
         let tree = FileSourceTree(timeout: new.owner.readTimeout)
         let folders = await folders(new, in: tree)
@@ -103,6 +107,21 @@ struct OwnerComponent: Component {
             guard settings.isAlone != service.context.settings.isAlone else { return }
             role.current.set(
                 service.reconfigured(settings, tree: service.tree, folders: service.folders, plan: service.plan))
+        }
+    }
+
+    /// A set may be moved onto the disk of a store, or away from it. Runs until cancelled.
+    private func followSets(with stores: StoreKeeper) async {
+        let examined = Latest(applied.value.backups.flatMap(\.paths))
+        await environment.configuration.follow { configuration in
+            let paths = configuration.backups.flatMap(\.paths)
+            guard paths != examined.value else { return }
+            do {
+                try await stores.examineDisks()
+                if !Task.isCancelled { examined.set(paths) }
+            } catch {
+                environment.logger.tellFailure(of: "checking the disks of own stores", error)
+            }
         }
     }
 

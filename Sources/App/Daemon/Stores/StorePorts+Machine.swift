@@ -16,6 +16,7 @@ extension StorePorts {
             medium: { try $0.medium() }, openIndex: { try await indexes.open($0, log: environment.logger.noting) },
             keepIndexes: indexes.keep, sharesDisk: { await environment.configuration.value.folder(onDiskOf: $0) != nil }
         )
+        foldersOnDisk = { await $0.folders(onItsDiskAmong: $1).map(Set.init) }
     }
 }
 
@@ -38,16 +39,22 @@ extension StoreSite {
 extension Configuration {
     /// The data directory or a path of a backup set that is on the same disk as the store.
     func folder(onDiskOf site: StoreSite) async -> String? {
-        let folders = backups.flatMap(\.paths) + [node.dataDirectory]
+        await site.folders(onItsDiskAmong: backups.flatMap(\.paths) + [node.dataDirectory])?.first
+    }
+}
+
+extension StoreSite {
+    /// nil if a folder does not respond.
+    fileprivate func folders(onItsDiskAmong folders: [String]) async -> [String]? {
         // On a thread of its own: a source may be a mount that hangs.
-        let search: @Sendable () async throws -> String? = {
+        let search: @Sendable () async throws -> [String] = { [place] in
             try await withoutAwaitingCancellation {
                 await BlockingPool(label: "quloud.store.disk", width: 1).run {
-                    folders.first { BlockDisk.isSame($0, site.place) }
+                    folders.filter { BlockDisk.isSame($0, place) }
                 }
             }
         }
-        return (try? await SystemTime().limit(.seconds(20), search)) ?? nil
+        return try? await SystemTime().limit(.seconds(20), search)
     }
 }
 

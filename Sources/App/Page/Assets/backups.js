@@ -17,13 +17,13 @@ function safetyOf(set) {
 /** @type {(set: SetState) => HTMLElement} */
 function stateBadge(set) {
   const safety = safetyOf(set);
-  if (set.isRunning) return badge("note", "Running");
+  const isFlagged = overview.status.findings.some((one) => [one.about, one.accepts].includes(set.name) && one.severity > 1);
+  if (set.isRunning) return badge(isFlagged ? "attention" : "note", "Running");
   if (set.problem) return badge("attention", "Failed");
-  if (!set.lastAt) return badge("note", "Not backed up yet");
+  if (!set.lastAt) return badge(isFlagged ? "attention" : "note", "Not backed up yet");
   if (safety && !safety.isRestorable) return badge("loss", "Cannot be restored now");
   if (set.missed || safety?.shrunk.length) return badge("attention", "Files missing");
   if (overview.status.owner?.isUnchecked) return badge("note", "Not checked yet");
-  const isFlagged = overview.status.findings.some((one) => [one.about, one.accepts].includes(set.name) && one.severity > 1);
   return isFlagged || !safety?.survivesMachineLoss ? badge("attention", "Needs attention") : badge("good", "Restorable");
 }
 
@@ -31,7 +31,7 @@ function stateBadge(set) {
 function setFacts(set) {
   const [{ now }, spare] = [overview, safetyOf(set)?.spareHolders];
   return facts([
-    ["Last backup", set.lastAt ? relative(set.lastAt, now) : "never"],
+    ["Last backup", !set.lastAt ? "never" : set.lastAt > now + 120_000 ? "unknown" : relative(set.lastAt, now)],
     ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
     spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "holder")}` : "this machine"],

@@ -20,13 +20,22 @@ export function diskText({ freeBytes, totalBytes, fileSystem, isSystem }) {
 
 /**
  * `diskOf` reads the answer.
- * @type {(legend: string, disks: Disk[], first?: string[]) => Child}
+ * @type {(legend: string, disks: Disk[], first?: string[], chosen?: string) => Child}
  */
-export function diskField(legend, disks, first) {
+export function diskField(legend, disks, first, chosen) {
   const field = input("Folder", "place", { required: true, pattern: "/.*", placeholder: "/mnt/usb" }, "Where the disk is mounted.");
   const options = [...(first ? [first] : []), ...disks.map((disk) => [disk.path, disk.path, diskText(disk)])];
   if (!options.length) return [notice("note", "No other disk is mounted on this machine."), field];
-  return [choice(legend, "disk", [...options, ["other", "Another folder"]]), onlyIf("disk", ["other"], field)];
+  return [choice(legend, "disk", [...options, ["other", "Another folder"]], chosen), onlyIf("disk", ["other"], field)];
+}
+
+/**
+ * No disk is preselected: the one with the most space is usually the one with the files.
+ * @type {(disks: Disk[]) => Child}
+ */
+export function backupDiskField(disks) {
+  const others = disks.filter((disk) => !disk.isSystem);
+  return [quiet("Choose a disk other than the one that has your files. A backup on the same disk is lost with them."), diskField("Disk", others, undefined, "")];
 }
 
 /** @type {(answers: Answers) => string | undefined} */
@@ -59,11 +68,11 @@ export function storeOf(answers) {
 
 /** @type {(isBucket: boolean) => Promise<void>} */
 async function addStore(isBucket) {
-  const disks = isBucket ? [] : (await loadDisks()).filter((disk) => !disk.isSystem);
+  const disks = isBucket ? [] : await loadDisks();
   /** @type {{ warnings: string[] }} */
   const { warnings } = await ask(isBucket ? "Add a bucket" : "Add a disk", [
     quiet("It gets a complete replica of your backups, which the recovery phrase alone can open."),
-    isBucket ? [bucketFields(), bucketTraffic()] : diskField("Disk", disks),
+    isBucket ? [bucketFields(), bucketTraffic()] : backupDiskField(disks),
     input("Name", "name", { required: true, value: isBucket ? "cloud" : "usb" }),
   ], "Add", (answers) => act("stores/add", { name: answers.text("name"), store: storeOf(answers) }));
   await loadOverview();

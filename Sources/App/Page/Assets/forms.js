@@ -43,7 +43,7 @@ export function option(label, name, props = {}, help = null) {
 
 /** @type {(legend: string, name: string, options: string[][], value?: string) => HTMLElement} */
 export function choice(legend, name, options, value = options[0][0]) {
-  const radios = options.map(([key, label, help]) => option(label, name, { type: "radio", value: key, checked: key === value }, help));
+  const radios = options.map(([key, label, help]) => option(label, name, { type: "radio", value: key, checked: key === value, required: true }, help));
   return group(legend, radios);
 }
 

@@ -5,7 +5,7 @@ import { ageBar, dayStrip, legends, qrCode } from "./charts.js";
 import { act, ask, button, copyable, show, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
 import { bytes, date, destinationState, friendName, relative } from "./format.js";
-import { choice, input, option } from "./forms.js";
+import { choice, input, option, select } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
 import { applied, loadSettings, save } from "./saving.js";
 import { access, live, loadOverview, overview, redraw } from "./state.js";
@@ -188,20 +188,36 @@ function invitations({ invited = [] }) {
     !overview.friends.some((friend) => friend.name === name) && button("Withdraw", () => act("members/remove", { name }).then(() => pause(500)).then(redraw), { "aria-label": `Withdraw the invitation for ${name}` })])));
 }
 
+/**
+ * The default of three would ask a first friend for more than one machine can give.
+ * @type {() => Child}
+ */
+function replicasField() {
+  const current = String(overview.status.owner?.quorum ?? 3);
+  const counts = [["1", "1 replica: there is one other machine"], ["2", "2 replicas: there are two"], ["3", "3 replicas: there are three or more"]];
+  return select("Replicas of your data", "replicas", Number(current) > 3 ? [...counts, [current, `${current} replicas`]] : counts, current === "3" ? "1" : current,
+    "Your own disks and buckets come on top. Raise this under Settings as members join.");
+}
+
 /** @type {() => Promise<void>} */
 async function startNetwork() {
   const settings = await loadSettings();
   await ask("Start a network", [h("p", {}, "This opens a port for the machines that you invite. They get replicas of your existing backups."),
-    input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })],
-  "Start", (answers) => save("settings", { values: { "broker.listen": [`0.0.0.0:${answers.text("port")}`] } }, settings));
+    input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true }), replicasField()],
+  "Start", (answers) => save("settings", { values: { "broker.listen": [`0.0.0.0:${answers.text("port")}`], "owner.quorum": [answers.text("replicas")] } }, settings));
   redraw();
 }
 
 /** @type {() => Promise<void>} */
 async function joinNetwork() {
+  const isAlone = overview.status.owner?.isAlone;
   await ask("Join a friend", [h("p", {}, "This machine keeps its backups and its recovery phrase. The other members get replicas of those backups."),
-    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Members, with Invite. The link of an open network works too.")],
-  "Join", (answers) => act("members/join", { invitation: answers.text("invitation") }));
+    input("Invitation", "invitation", { required: true, placeholder: "hub.example:4222 7-river-ladder" }, "The address and the code. Your friend gets them under Members, with Invite. The link of an open network works too."),
+    isAlone && replicasField()],
+  "Join", async (answers) => {
+    if (isAlone) await save("settings", { values: { "owner.quorum": [answers.text("replicas")] } }, await loadSettings());
+    await act("members/join", { invitation: answers.text("invitation") });
+  });
   await applied();
   redraw();
 }

@@ -36,8 +36,8 @@ function nextSteps() {
 /** @type {() => Child} */
 function summary() {
   const { headline, status: { owner, findings } } = overview;
-  // Green would promise something to a user who has no backups.
-  const tone = overview.tone === "good" && owner && !owner.snapshots ? "note" : overview.tone;
+  // Green would promise something about a set that has no backup yet.
+  const tone = overview.tone === "good" && owner && (!owner.snapshots || owner.sets.some((set) => !set.snapshots)) ? "note" : overview.tone;
   const steps = nextSteps();
   const told = findings.filter((one) => one.severity > 0 && !(steps.length && one.name === "nothing_backed_up")).map(findingView);
   const pause = button("Pause for 2 hours", () => start("pause", { seconds: 7200 }, "background work is paused"));
@@ -63,14 +63,15 @@ function figures() {
 }
 
 /** @type {(store: OwnStore) => string} */
-function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks }) {
+function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks, staleSince }) {
   if (destination?.cause) return `${destinationState(destination)}: ${destination.cause}`;
   if (problem) return "Needs attention";
   if (isReadOnly) return "Only read";
-  const age = isCurrent ? "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
+  const stale = staleSince && (staleSince > overview.now ? "last backup at an unknown time" : `no backup since ${date(staleSince)}`);
+  const age = isCurrent ? stale || "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
   if (state === "unplugged" || state === "ejected") return `${state === "ejected" ? "Ejected" : "Unplugged"}; ${age}`;
   if (!isCurrent) return `Catching up; ${count(lackingChunks, "chunk")} to go`;
-  return mayUnplug ? "Up to date; can be unmounted" : "Up to date";
+  return `${stale ? `Caught up, but ${stale}` : "Up to date"}${mayUnplug ? "; can be unmounted" : ""}`;
 }
 
 /** @type {() => Child} */

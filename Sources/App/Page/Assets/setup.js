@@ -1,7 +1,7 @@
 // The first run: a password, and then a disk, a bucket, a network, or a recovery.
 import { ApiError, get, pause, post } from "./api.js";
 import { button } from "./dialogs.js";
-import { bucketFields, bucketTraffic, diskField, diskOf, loadDisks, storeOf } from "./disks.js";
+import { backupDiskField, bucketFields, bucketTraffic, diskField, diskOf, loadDisks, storeOf } from "./disks.js";
 import { fill, h, more, notice, problemBox, prose, quiet, row } from "./dom.js";
 import { choice, form, input, onlyIf, option, select, textArea } from "./forms.js";
 import { helpButton } from "./help.js";
@@ -112,7 +112,7 @@ function invitationField(help) {
 /** @type {() => void} */
 function diskStep() {
   setupForm("Back up to a disk", "create", "Start", [
-    diskField("Disk", disks.filter((disk) => !disk.isSystem)), machineFields(), lanField()]);
+    backupDiskField(disks), machineFields(), lanField()]);
 }
 
 /** @type {() => void} */

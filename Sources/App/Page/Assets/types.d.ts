@@ -40,7 +40,7 @@ interface OwnerState {
 interface Destination { state: string; cause?: string; since?: number }
 interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
-  isCurrent: boolean; isReadOnly: boolean; currentAt?: number; mayUnplug: boolean; destination?: Destination;
+  isCurrent: boolean; isReadOnly: boolean; currentAt?: number; staleSince?: number; mayUnplug: boolean; destination?: Destination;
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;

@@ -5,12 +5,13 @@ import QuloudServices
 extension OwnerStatus {
     func findings(_ time: TimeText, isBrokerAway: Bool = false) -> [Finding] {
         var findings = obstacles(time)
-        findings += (stores ?? []).flatMap { $0.findings(time, hasBackups: snapshots > 0) }
+        findings += (stores ?? []).flatMap {
+            $0.findings(time, hasBackups: snapshots > 0, isSoleReplicaOf: exposed(by: $0))
+        }
         findings += chunkFindings
         findings += setFindings(time)
         findings += drillFindings(time)
         findings += (failedChecks ?? []).map { $0.finding(time) }
-        if let age = backupAge(time) { findings.append(age) }
         findings += holderFindings(time)
         findings += fullHolders.findings
         findings += headFindings
@@ -22,11 +23,13 @@ extension OwnerStatus {
         findings += sets.flatMap(upkeepFindings)
         findings += keyFindings(time)
         findings += keyNotices(time)
-        return findings
+        return findings.map(excusingGrowth)
     }
 
-    /// Each disk has a finding of its own once it has been away for too long.
-    private var waitsForDisk: Bool { isAlone == true && stores?.allSatisfy { $0.isAway || $0.isReadOnly } == true }
+    /// The backups whose only replica is in this store, on the disk of their own files.
+    private func exposed(by store: StoreStatus) -> [String] {
+        (recoverability?.backups ?? []).filter { $0.onlyOnSourceDisk?.contains(store.name) == true }.map(\.title)
+    }
 
     private var offlineHolders: [String] {
         holders.filter { $0.silentSeconds != nil && $0.valid + $0.unproved + $0.suspect > 0 }.map(Self.title)
@@ -44,15 +47,6 @@ extension OwnerStatus {
     private func upkeepFindings(_ set: SetReport) -> [Finding] {
         let name = SafeText.line(set.name)
         var findings: [Finding] = []
-        if set.snapshots == 0, set.problem == nil, snapshots > 0 {
-            let isQueued = set.isRunning || set.schedule != nil && work.contains { $0.kind == .backup }
-            // A set without a schedule is not late, and scripts rely on its exit status.
-            let isOverdue = set.schedule != nil && !isQueued && !waitsForDisk
-            findings.append(
-                Finding(
-                    isOverdue ? .attention : .note, .setUnsaved, of: set.name, "\(name) has never been backed up",
-                    hint: isQueued ? "" : "quloud backup \(Wording.argument(name))"))
-        }
         if let problem = set.afterProblem {
             findings.append(
                 Finding(
@@ -139,7 +133,9 @@ extension OwnerStatus {
     package var makesFirstSnapshot: Bool { snapshots == 0 && work.contains { $0.kind == .backup } }
     private var firstSnapshot: String {
         let restorable = partialSnapshots?.last.map { "\(HumanText.count($0.files, "file")) can be restored so far" }
-        return "\(restorable ?? "nothing can be restored yet"): the first backup is still running"
+        let share = work.first { $0.kind == .backup }?.shareText
+        return
+            "\(restorable ?? "nothing can be restored yet"): the first backup is still running\(share.map { ", at \($0)" } ?? "")"
     }
 
     static let clockExample = "for example with `timedatectl set-ntp true`"
@@ -186,8 +182,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     isShortageBrief ? .note : .attention, .chunksBelowQuorum, shortageText,
-                    hint: "the running node uploads more replicas once enough holders are online and have space; "
-                        + "run `quloud repair` to try now"))
+                    hint: shortageHint))
         }
         if endedLeases > 0 {
             findings.append(
@@ -214,16 +209,6 @@ extension OwnerStatus {
     /// As a member does who has only joined a room.
     private var storesOnlyLogs: Bool {
         sets.isEmpty && hasForgotten != true && recoverability?.backups.contains { $0.kind == .log } == true
-    }
-
-    /// Only holders that have just gone offline lack copies, and every backup could still lose another holder.
-    private var isShortageBrief: Bool {
-        let away = holders.count { holder in
-            holder.store == nil && holder.silentSeconds.map { $0 * 2 < graceSeconds } == true
-        }
-        let backups = recoverability?.backups ?? []
-        return away > 0 && lost == 0 && !backups.isEmpty
-            && backups.allSatisfy { $0.spareHolders >= 1 && $0.wantedSpareHolders - $0.storedSpareHolders <= away }
     }
 
     /// "12 copies on garden and attic are"
@@ -261,48 +246,6 @@ extension OwnerStatus {
         return "some data in \(HumanText.shortList(affected.map(\.title))) has \(state) (\(chunks) in total)"
     }
 
-    /// A set that is late, or whose last backup failed.
-    private func setFindings(_ time: TimeText) -> [Finding] {
-        sets.compactMap { set in
-            let name = SafeText.line(set.name)
-            // Also while it is tried again: only a backup that works puts an end to it.
-            if let problem = set.problem {
-                let lastGood =
-                    set.lastAt == nil
-                    ? "no backup has succeeded yet" : "the last successful backup was \(time.words(set.lastAt))"
-                let retry =
-                    set.isRunning ? "a retry is running" : "run `quloud backup \(Wording.argument(name))` to retry now"
-                return Finding(
-                    .attention, .backupFailed, of: set.name, "the last backup of \(name) failed: \(problem)",
-                    hint: "\(retry); \(lastGood)")
-            }
-            guard !set.isRunning, let due = set.dueAt, time.now - due > Self.lateAfter else { return partial(set) }
-            guard !waitsForDisk else {
-                return partial(set)
-                    ?? Finding(
-                        .note, .backupLate, of: set.name, "the backup of \(name) is waiting for a disk to be plugged in"
-                    )
-            }
-            return Finding(
-                .attention, .backupLate, of: set.name,
-                "the backup of \(name) is late: it was due \(time.words(due))",
-                hint: "check that the node is running, or run `quloud backup \(Wording.argument(name))` now")
-        }
-    }
-
-    /// Nobody reads what a scheduled backup says: a database that is damaged would stay at its last good version for years.
-    private func partial(_ set: SetReport) -> Finding? {
-        guard let missed = set.missed else { return nil }
-        let name = SafeText.line(set.name)
-        return Finding(
-            .attention, .backupPartial, of: set.name,
-            "the last backup of \(name) could not fully save "
-                + HumanText.count(missed, "file or database", "files or databases"),
-            hint:
-                "run `quloud backup \(Wording.argument(name))` to see the paths and errors, then fix or exclude those paths"
-        )
-    }
-
     private func drillFindings(_ time: TimeText) -> [Finding] {
         let known = Set(drills.map(\.set))
         let never = sets.filter { set in
@@ -336,12 +279,14 @@ extension OwnerStatus {
         drills.compactMap { drill in
             let of = drill.set.isEmpty ? "" : " of \(SafeText.line(drill.set))"
             guard drill.failed > 0 else {
-                guard let limit = drillWithinSeconds, Double(time.now - drill.finishedAt) / 1000 > limit else {
+                guard let limit = drillWithinSeconds,
+                    !Timestamp(milliseconds: drill.finishedAt).isWithin(Duration(reported: limit), before: time.moment)
+                else {
                     return nil
                 }
                 return Finding(
                     .attention, .drillOld, of: drill.set,
-                    "the last drill\(of) was \(time.words(drill.finishedAt))",
+                    "the last drill\(of) was \(time.ago(drill.finishedAt))",
                     hint: "run `quloud drill` to check that files can be restored")
             }
             return Finding(
@@ -350,25 +295,6 @@ extension OwnerStatus {
                     + time.words(drill.finishedAt),
                 hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud drill` again")
         }
-    }
-
-    /// Milliseconds.
-    private static let lateAfter: Int64 = 2 * 3_600_000
-
-    /// For a node that has only made backups by hand, of whatever paths. Any other backup has a finding of its own.
-    private func backupAge(_ time: TimeText) -> Finding? {
-        let sources = recoverability?.backups.compactMap(\.source) ?? []
-        let newest = sources.last { $0.lastAt == lastSnapshotAt }
-        guard let lastSnapshotAt, sets.allSatisfy({ $0.schedule == nil }), newest?.overdueAt == nil,
-            newest?.isRetired != true
-        else { return nil }
-        let age = Duration.milliseconds(time.now - lastSnapshotAt)
-        guard age > AgeRule.limit(usualGap: usualGapSeconds.map(Duration.init(reported:))) else { return nil }
-        let habit =
-            usualGapSeconds.map { "; backups used to run every \(HumanText.duration(Duration(reported: $0)))" } ?? ""
-        return Finding(
-            .attention, .backupsOld, "the last backup was \(time.words(lastSnapshotAt))\(habit)",
-            hint: "run `quloud backup`, or check the schedule or timer that should run it")
     }
 
     /// The 24 words lead to nothing without a head.
@@ -401,6 +327,9 @@ extension OwnerStatus {
         let restorable = backups.filter(\.isRestorable).map(\.title)
         let lead = restorable.isEmpty ? "" : "\(HumanText.shortList(restorable)) can be restored; "
         if isAlone == true { return lead + (stores ?? []).outcome }
+        if chunksBelowQuorum > 0 {
+            return lead + "not all replicas are on holders yet" + (stores.map { "; " + $0.outcome } ?? "")
+        }
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
         // A set can have its own replication factor.
         let isUniform =

@@ -103,7 +103,7 @@ extension Recoverability.Item {
         let what = isRestorable ? "could not be recovered if this machine were lost" : "cannot be restored right now"
         guard spareHolders < 0 else {
             // That store has a finding of its own.
-            if outage.hasStoreOnOwnDisk { return nil }
+            if outage.hasStoreOnOwnDisk || onlyOnSourceDisk != nil { return nil }
             return Finding(
                 .note, .recoveryNeedsMachine, of: name,
                 "\(title) could not be recovered with the recovery phrase alone: it depends on a bucket whose node runs on this machine",

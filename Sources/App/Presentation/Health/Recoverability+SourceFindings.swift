@@ -7,7 +7,7 @@ extension Recoverability.Item {
         guard let source else { return [] }
         let findings =
             shrunk.map { loss($0, time) } + source.gaps.map(gap)
-            + [failure(source, time) ?? age(source, time), holds(source)].compactMap(\.self)
+            + [ageFinding(time) == nil ? failure(source, time) : nil, holds(source)].compactMap(\.self)
         return findings.map { finding in
             var acceptable = finding
             acceptable.accepts = source.argument
@@ -74,20 +74,27 @@ extension Recoverability.Item {
             Finding(
                 .attention, .backupFailed, of: name, "the last backup of \(title) failed: \(SafeText.line($0))",
                 hint:
-                    "the last successful backup was \(time.words(source.lastAt)); \(backUpAgain), or \(accept) if you no longer need it"
+                    "the last successful backup was \(time.ago(source.lastAt)); \(backUpAgain), or \(accept) if you no longer need it"
             )
         }
     }
 
-    private func age(_ source: Recoverability.Source, _ time: TimeText) -> Finding? {
-        guard let overdueAt = source.overdueAt, overdueAt < time.now else { return nil }
+    /// nil unless a backup that no schedule runs is overdue.
+    func ageFinding(_ time: TimeText) -> Finding? {
+        guard let source, source.recency(at: time.moment)?.isAlarming == true else { return nil }
+        let age = time.age(ofBackup: source.lastAt)
         let habit = source.usualGapSeconds.map {
             "; it used to run every \(HumanText.duration(Duration(reported: $0)))"
         }
-        return Finding(
-            .attention, .backupsOld, of: name,
-            "the last backup of \(title) was \(time.words(source.lastAt))\(habit ?? "")",
+        var finding = Finding(
+            .attention, .backupsOld, of: name, "the last backup of \(title) \(age)\(habit ?? "")",
             hint: "check the timer that should run it, and \(backUpAgain); if you no longer need it, run \(accept)")
+        if let failed = failure(source, time) {
+            finding = failed
+            finding.text = "the last successful backup of \(title) \(age); \(failed.text)"
+        }
+        finding.accepts = source.argument
+        return finding
     }
 
     /// A loss that has a finding explains its own hold.

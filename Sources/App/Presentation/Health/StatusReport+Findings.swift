@@ -11,7 +11,11 @@ extension StatusReport {
         var ofOwner = owner?.findings(time, isBrokerAway: machine.isBrokerAway == true || waiting != nil) ?? []
         ofOwner += owner?.repairTokens?.findings(time) ?? []
         ofOwner += strangers?.findings ?? []
-        let parts = [running, pauses, messages(time), ofOwner, holder?.findings(time) ?? [], machine.findings(time)]
+        // Whatever else is wrong, the first thing to know is since when nothing has been saved.
+        let overdue = owner?.overdueFindings(time) ?? []
+        let parts = [
+            overdue, running, pauses, messages(time), ofOwner, holder?.findings(time) ?? [], machine.findings(time),
+        ]
         let found = parts.flatMap(\.self).compactMap(explained)
         // In the order of their importance where they are equally bad.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in

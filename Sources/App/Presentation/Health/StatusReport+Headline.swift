@@ -2,27 +2,47 @@ import QuloudCore
 import QuloudServices
 
 extension StatusReport {
-    /// The one sentence that a person wants to read, such as "Everything is on 3 peers, audited 2 hours ago, last drill 3 days ago." The
-    /// findings say the rest. Of a report that was examined.
+    /// The one sentence that a person wants to read, such as "Everything is on 3 peers, audited 2 hours ago, last drill 3 days ago." If
+    /// something is wrong, it is the worst finding. Of a report that was examined.
     package func headline(_ time: TimeText) -> String {
-        let isUnchecked = owner?.isUnchecked == true
-        let safety = isUnchecked ? nil : owner.flatMap { $0.safety(time) }
-        switch findings.worst {
-        case .good, .note:
-            if isUnchecked { return "The node has just started, and has not checked its holders yet." }
-            if let safety { return safety + "." }
-            if owner?.makesFirstSnapshot == true { return "The first backup is running." }
-            if let owner, owner.snapshots > 0 { return owner.qualifiedSafety }
-            // Whoever has files to lose is not to read that all is well.
-            if owner != nil { return "Nothing has been backed up yet." }
+        guard let worst = findings.first, worst.severity >= .attention else { return calmHeadline(time) }
+        let others = findings.count { $0.severity >= .attention } - 1
+        let rest = others == 1 ? "One more thing needs" : "\(others) more things need"
+        return Self.lead(worst.text) + (others == 0 ? "" : " \(rest) your attention.")
+    }
+
+    private static let leadMax = 160
+
+    /// A finding as a sentence. A long one loses its last clauses, which the list of findings has.
+    private static func lead(_ finding: String) -> String {
+        var text = Substring(SafeText.line(finding).replacing("`", with: ""))
+        while text.count > leadMax, let end = ["; ", ": "].compactMap({ text.ranges(of: $0).last?.lowerBound }).max() {
+            text = text[..<end]
+        }
+        // Most other first words are names, whose case matters.
+        let isOrdinary = ordinaryWords.contains(text.prefix { $0 != " " })
+        let sentence = isOrdinary ? text.prefix(1).uppercased() + text.dropFirst() : String(text)
+        return sentence.hasSuffix(".") ? sentence : sentence + "."
+    }
+
+    private static let ordinaryWords: Set<Substring> = [
+        "a", "an", "another", "cannot", "holders", "most", "no", "notifications", "only", "recovering", "scheduled",
+        "some", "store", "the", "there", "this", "your",
+    ]
+
+    private func calmHeadline(_ time: TimeText) -> String {
+        guard let owner else {
             guard let chunks = holder?.chunks, chunks > 0 else { return "All is well." }
             return "All is well: this node stores \(HumanText.count(chunks, "chunk")) for other members."
-        case .attention:
-            let count = findings.count { $0.severity == .attention }
-            let needs = count == 1 ? "one thing needs your attention" : "\(count) things need your attention"
-            return safety.map { "\($0), but \(needs)." } ?? needs.prefix(1).uppercased() + needs.dropFirst() + "."
-        case .loss: return "Some data is lost, or exists only on this machine."
         }
+        if owner.isUnchecked == true { return "The node has just started, and has not checked its holders yet." }
+        if let safety = owner.safety(time) { return safety + "." }
+        if owner.makesFirstSnapshot {
+            let share = owner.work.first { $0.kind == .backup }?.shareText
+            return "The first backup is running\(share.map { ", at \($0)" } ?? "")."
+        }
+        // Whoever has files to lose is not to read that all is well.
+        return owner.snapshots > 0 ? owner.qualifiedSafety : "Nothing has been backed up yet."
     }
 }
 
@@ -35,9 +55,9 @@ extension OwnerStatus {
                 ? "The first backup of \(name) is running." : "The set \(name) has not been backed up yet."
         }
         let isWhole = recoverability?.backups.allSatisfy { $0.isWhole || $0.kind == .log } ?? true
-        return isWhole
-            ? "Everything can be restored, but some replicas are offline."
-            : "The backups can be restored, but some are missing files."
+        guard isWhole else { return "The backups can be restored, but some are missing files." }
+        let isShort = chunksBelowQuorum > 0 && holders.allSatisfy { $0.silentSeconds == nil }
+        return "Everything can be restored, but some replicas are \(isShort ? "not on holders yet" : "offline")."
     }
 
     /// nil unless everything is where it is wanted.
@@ -56,9 +76,9 @@ extension OwnerStatus {
         guard !places.isEmpty else { return nil }
         var parts = ["Everything is on \(Wording.enumeration(places))"]
         if let lastAudit, lastAudit.valid > 0, unproved + suspect == 0 {
-            parts.append("audited \(time.words(lastAudit.finishedAt))")
+            parts.append("audited \(time.ago(lastAudit.finishedAt))")
         }
-        if let drill = drills.map(\.finishedAt).min() { parts.append("last drill \(time.words(drill))") }
+        if let drill = drills.map(\.finishedAt).min() { parts.append("last drill \(time.ago(drill))") }
         return parts.joined(separator: ", ")
     }
 }

@@ -2,7 +2,8 @@ import QuloudCore
 import QuloudServices
 
 extension StoreStatus {
-    func findings(_ time: TimeText, hasBackups: Bool) -> [Finding] {
+    /// - Parameter exposed: the backups whose files are on its disk, and that have no other replica.
+    func findings(_ time: TimeText, hasBackups: Bool, isSoleReplicaOf exposed: [String] = []) -> [Finding] {
         let name = SafeText.line(name)
         var findings: [Finding] = []
         func add(_ severity: Finding.Severity, _ kind: Finding.Name, _ text: String, _ hint: String = "") {
@@ -17,7 +18,7 @@ extension StoreStatus {
         }
         guard !isReadOnly else { return findings }
         let never = isUnseen ? "this machine has not seen it yet" : "has never had a complete replica"
-        let since = currentAt.map { "was last up to date \(time.words($0))" } ?? never
+        let since = currentAt.map { "was last up to date \(time.ago($0))" } ?? never
         if isAway, isOverdue(time) {
             add(
                 .attention, .ownStoreAway, "store \(name) is \(state.rawValue), and \(since)",
@@ -42,7 +43,12 @@ extension StoreStatus {
                 .attention, .ownStoreOldPhrase, "store \(name) still opens only with the previous recovery phrase",
                 "keep that phrase until the store has been attached and has caught up")
         }
-        if sharesDisk {
+        if !exposed.isEmpty {
+            add(
+                .attention, .ownStoreSameDisk,
+                "the only replica of \(HumanText.shortList(exposed)) is in store \(name), on the same disk as the files, "
+                    + "and would be lost with them", "add a store on another disk, a bucket or a member")
+        } else if sharesDisk {
             add(
                 .note, .ownStoreSameDisk, "store \(name) is on the same disk as this node or its files",
                 "add a store on another disk, or a bucket")

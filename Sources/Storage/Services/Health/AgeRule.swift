@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudOwner
 
-/// Decides when a backup that no schedule runs is overdue, by the rhythm that it used to have.
+/// Finds the rhythm of backups that no schedule runs. `RecencyRule` holds them to it.
 package enum AgeRule {
     private static let day: Duration = .seconds(86_400)
 
@@ -18,11 +18,5 @@ package enum AgeRule {
         let times = snapshots.suffix(11).map(\.createdAt).sorted()
         let gaps = zip(times, times.dropFirst()).map { $1.since($0) }.sorted()
         return gaps.count < 3 ? nil : gaps[gaps.count / 2]
-    }
-
-    /// Three missed backups, but at least two days; and no more than five weeks, unless the rhythm is slower.
-    package static func limit(usualGap gap: Duration?) -> Duration {
-        guard let gap else { return day * 35 }
-        return min(max(day * 2, gap * 3), max(day * 35, gap * 1.2))
     }
 }

@@ -43,6 +43,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var stores: [String]?
         /// It can be restored only after a disk has been plugged in; nil otherwise.
         package var needsDisk: Bool?
+        /// The stores on the disk of its own files, if it has no other replica; nil otherwise.
+        package var onlyOnSourceDisk: [String]?
     }
 
     package struct Source: Codable, Sendable, Equatable {
@@ -105,6 +107,8 @@ package struct RecoverabilityFacts: Sendable {
     package var wholeAt: Timestamp?
     package var shrunk: [Recoverability.ShrunkFolder] = []
     package var source: Recoverability.Source?
+    /// The own stores that would be lost together with its files.
+    package var storesOnSourceDisk: Set<NodeID> = []
 
     package init(_ kind: Recoverability.Kind, _ name: String, _ copies: RestoreOutlook.Facts, _ settings: OwnerSettings)
     {
@@ -128,17 +132,20 @@ extension Recoverability {
             let wanted =
                 facts.settings.isAlone
                 ? max(complete.count - 1, 0) : facts.settings.spare + complete.count { $0.role == .extra }
+            let beside = complete.filter { facts.storesOnSourceDisk.contains($0.id) }.map(\.name)
+            let isOnlyBeside = !beside.isEmpty && outlook.storedSpareHolders < beside.count
             return Item(
                 kind: facts.kind, name: facts.name, isWhole: facts.isWhole && facts.shrunk.isEmpty,
                 wholeAt: facts.wholeAt?.milliseconds, isRestorable: outlook.isRestorable,
-                survivesMachineLoss: outlook.survivesMachineLoss,
+                survivesMachineLoss: outlook.survivesMachineLoss && !isOnlyBeside,
                 survivesSiteLoss: site.isEmpty && stores.isEmpty ? nil : outlook.survivesSiteLoss,
                 spareHolders: outlook.spareHolders,
                 storedSpareHolders: outlook.storedSpareHolders, wantedSpareHolders: wanted,
                 isProtected: outlook.isProtected, lostBytes: facts.isExact ? outlook.lostBytes : 0,
                 siteOnlyBytes: outlook.siteOnlyBytes, needsOffSiteCopies: outlook.needsOffSiteCopies,
                 isTooWeak: facts.isExact && outlook.isTooWeak, shrunk: facts.shrunk, source: facts.source,
-                stores: stores.isEmpty ? nil : complete.map(\.name), needsDisk: outlook.needsDisk ? true : nil)
+                stores: stores.isEmpty ? nil : complete.map(\.name), needsDisk: outlook.needsDisk ? true : nil,
+                onlyOnSourceDisk: isOnlyBeside ? beside : nil)
         }
     }
 

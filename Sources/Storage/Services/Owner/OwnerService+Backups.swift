@@ -27,6 +27,7 @@ extension OwnerService {
                     }
                 }
             }
+            try await context.stores.examineSources.value(result.snapshot)
             try await relieveFullStores(observer)
             return result
         } catch is BackupStopped {

@@ -16,7 +16,7 @@ extension OwnerService {
     private func run(
         _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
     ) async throws -> BackupReport {
-        try await sets.running(set, at: { context.time.now }, explain: explain) {
+        try await sets.running(set, time: context.time, explain: explain) {
             var before: CommandReport?
             let start = context.time.now
             if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }
@@ -54,6 +54,7 @@ extension OwnerService {
         var report = try await frozen(task, of: set) { [settings] task in
             try await backUp(task, with: settings) { event in
                 failed.withLock { $0.add(event) }
+                if case .progress(let progress) = event { sets.note(progress, of: set, at: context.time.uptime) }
                 emit(event)
             }
         }

@@ -25,7 +25,7 @@ extension OwnerService {
             next: try await context.catalog.nextAuditDue(),
             quorum: context.settings.copies, historyProblem: history.problem, clock: context.clock,
             broker: context.broker, grace: context.settings.grace, leaving: context.destinations.table.leaving,
-            sets: sets.reports(among: try await context.catalog.snapshots(), now: context.time.now),
+            sets: sets.reports(among: try await context.catalog.snapshots(), time: context.time),
             drills: drills, drillWithin: context.settings.drillWithin,
             hold: background.hold)
         let partial = try await context.catalog.allSnapshots().partial

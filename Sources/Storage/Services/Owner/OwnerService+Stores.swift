@@ -99,10 +99,12 @@ extension OwnerService {
         let (summary, current) = (try await context.catalog.summary(), try await currentStores())
         // A disk's open files are noticed only every few seconds, and a backup may write to it at any moment.
         let isBackingUp = board.work.contains { $0.kind == .backup }
+        let staleSince = try await staleSince()
         let statuses = context.stores.all.map { known in
             var status = StoreStatus(
                 known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey,
                 now: context.time.now)
+            status.staleSince = staleSince?.milliseconds
             if isBackingUp, known.writable != nil { status.mayUnplug = false }
             return status
         }

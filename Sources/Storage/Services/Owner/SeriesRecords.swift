@@ -40,9 +40,11 @@ struct SeriesRecords {
         let habit = AgeRule.habit(of: own, record)
         source.usualGapSeconds = habit?.inSeconds
         if !source.isRetired, Self.expectsMore(after: newest, hasHabit: habit != nil, owner) {
-            source.overdueAt = newest.createdAt.advanced(by: AgeRule.limit(usualGap: habit)).milliseconds
+            source.overdueAt = RecencyRule.deadline(.habit(usualGap: habit), after: newest.createdAt).milliseconds
         }
         facts.source = source
+        facts.storesOnSourceDisk = Set(
+            owner.context.stores.all.filter { $0.record.seriesOnDisk.contains(key) }.map(\.id))
     }
 
     /// A scheduled set is late by its schedule instead.

@@ -9,6 +9,18 @@ package final class BackupSets: Sendable {
         var lastFailure: Timestamp?
         var problem: String?
         var skippedAt: Timestamp?
+        /// When its last backup succeeded, by this machine's clock.
+        var finishedAt: Timestamp?
+        /// Its last backup failed, or was paused or cancelled.
+        var isBrokenOff = false
+        var run: Run?
+    }
+
+    /// A running backup. Times are uptimes.
+    private struct Run {
+        let startedAt: Duration
+        var advancedAt: Duration
+        var progress: ProgressReport?
     }
 
     private let configured: Latest<[BackupSet]>
@@ -17,6 +29,13 @@ package final class BackupSets: Sendable {
     let afterCommands: AfterCommands
     let failedFiles: FailedFiles
     private let records = Mutex<[String: Record]>([:])
+    /// The uptime at which the scheduler was last given the sets.
+    private let scheduledAt = Mutex<Duration?>(nil)
+
+    /// The scheduler starts the next set at the latest this long after the one before.
+    private static let queueTime: Duration = .seconds(900)
+    /// How long the scheduler may take to find a new set.
+    private static let startTime: Duration = .seconds(60)
 
     package init(
         _ all: [BackupSet], commands: any CommandRunner, afterCommands: AfterCommands = AfterCommands(),
@@ -43,6 +62,18 @@ package final class BackupSets: Sendable {
 
     func isRunning(_ set: BackupSet) -> Bool { records.withLock { $0[set.name]?.isRunning == true } }
 
+    /// Says that a scheduler is about to start the first backup of each new set.
+    package func expectFirstBackups(at uptime: Duration) { scheduledAt.withLock { $0 = uptime } }
+
+    /// Only progress that differs from the last counts as an advance.
+    func note(_ progress: ProgressReport, of set: BackupSet, at uptime: Duration) {
+        records.withLock { records in
+            guard var run = records[set.name]?.run, run.progress != progress else { return }
+            (run.progress, run.advancedAt) = (progress, uptime)
+            records[set.name]?.run = run
+        }
+    }
+
     /// Its schedule goes on as if it had been backed up now.
     func skip(_ set: BackupSet, at now: Timestamp) {
         records.withLock { $0[set.name, default: Record()].skippedAt = now }
@@ -60,7 +91,7 @@ package final class BackupSets: Sendable {
 
     /// Never runs a set twice at once.
     func running<Value>(
-        _ set: BackupSet, at now: () -> Timestamp, explain: (any Error) -> Failure, _ work: () async throws -> Value
+        _ set: BackupSet, time: any TimeSource, explain: (any Error) -> Failure, _ work: () async throws -> Value
     ) async throws
         -> Value
     {
@@ -69,15 +100,18 @@ package final class BackupSets: Sendable {
                 .locked, "a backup of \(set.name) is already running",
                 hint: "wait for it to finish; `quloud status` shows its progress")
         }
+        let start = time.uptime
+        records.withLock { $0[set.name]?.run = Run(startedAt: start, advancedAt: start) }
         do {
             let value = try await work()
-            records.withLock { $0[set.name] = Record() }
+            let moment = time.now
+            records.withLock { $0[set.name] = Record(finishedAt: moment) }
             return value
         } catch {
-            let moment = now()
+            let moment = time.now
             records.withLock { records in
                 var record = records[set.name] ?? Record()
-                record.isRunning = false
+                (record.isRunning, record.isBrokenOff, record.run) = (false, true, nil)
                 if !Task.isCancelled, !(error is CancellationError) {
                     record.failures += 1
                     record.lastFailure = moment
@@ -93,7 +127,7 @@ package final class BackupSets: Sendable {
     func dismissFailure(of name: String) -> Bool {
         records.withLock { records in
             guard let record = records[name], record.problem != nil else { return false }
-            records[name] = Record(isRunning: record.isRunning)
+            records[name] = Record(isRunning: record.isRunning, run: record.run)
             return true
         }
     }
@@ -118,26 +152,39 @@ package final class BackupSets: Sendable {
         guard let schedule = set.schedule else { return nil }
         let record = records.withLock { $0[set.name] } ?? Record()
         let made = snapshots.last { $0.notes.set == set.name }?.createdAt
-        let newest = [made, record.skippedAt].compactMap(\.self).max()
+        // If even a new snapshot is dated in the future, the set must not be backed up without end.
+        let finished = made?.ifPast(at: now) == nil && made != nil ? record.finishedAt : nil
+        let newest =
+            [made, finished, record.skippedAt].compactMap(\.self).filter { $0.ifPast(at: now) != nil }.max() ?? made
         return DueRule(newest: newest, failures: record.failures, lastFailure: record.lastFailure).next(
             schedule, now: now)
     }
 
-    package func reports(among snapshots: [Snapshot], now: Timestamp) -> [SetReport] {
-        all.map { set in
+    /// The time since the set's next backup last advanced, or moved up in the queue; nil if none is under way.
+    private func idle(_ set: BackupSet, isFirst: Bool, at uptime: Duration) -> Duration? {
+        let all = records.withLock { $0 }
+        if let run = all[set.name]?.run { return uptime - run.advancedAt }
+        guard set.schedule != nil, all[set.name]?.isBrokenOff != true else { return nil }
+        if isFirst, let since = scheduledAt.withLock({ $0 }), uptime - since < Self.startTime { return uptime - since }
+        return all.values.compactMap(\.run).map { uptime - $0.startedAt }.filter { $0 < Self.queueTime }.min()
+    }
+
+    package func reports(among snapshots: [Snapshot], time: any TimeSource) -> [SetReport] {
+        let now = time.now
+        return all.map { set in
             let record = records.withLock { $0[set.name] } ?? Record()
             let own = snapshots.filter { $0.notes.set == set.name }
             var report = SetReport(
                 name: set.name, schedule: set.schedule?.text, snapshots: own.count,
                 firstAt: own.first { $0.notes.importMark == nil }?.createdAt.milliseconds,
                 lastAt: own.last?.createdAt.milliseconds,
-                dueAt: set.schedule.map { schedule in
-                    own.last.map { schedule.next(after: min($0.createdAt, now)) } ?? now
-                }?
-                .milliseconds,
+                dueAt: set.schedule.map { DueRule(newest: own.last?.createdAt).next($0, now: now).milliseconds },
                 nextAt: next(set, among: snapshots, now: now)?.milliseconds, isRunning: record.isRunning,
                 problem: record.problem, keeps: set.keep.text)
             report.measure(own)
+            if record.isRunning || report.nextAt ?? .max <= now.milliseconds {
+                report.idleSeconds = idle(set, isFirst: own.isEmpty, at: time.uptime)?.inSeconds
+            }
             report.keepProblem = set.keep.ambiguity
             if !set.after.isEmpty, let problem = afterCommands[set.name], !(problem.isEmpty && record.isRunning) {
                 report.afterProblem = problem.isEmpty ? "did not run, because the backup was interrupted" : problem
@@ -176,6 +223,8 @@ package struct SetReport: Codable, Sendable, Equatable {
     package var afterProblem: String?
     /// Why the retention policy forgets nothing.
     package var keepProblem: String?
+    /// The time since its running or queued backup last advanced; nil if there is none.
+    package var idleSeconds: Double?
 }
 
 extension SetReport {

@@ -38,6 +38,20 @@ package actor StoreKeeper {
             sockets[store.id] = (socket, Task { [opener] in await socket.run(polls: opener.isDaemon) })
         }
         context.stores.lookAgain.set { [weak self] in await self?.lookAgain() }
+        context.stores.examineSources.set { [weak self] in try await self?.examineSources(of: $0) }
+    }
+
+    /// Checks again which open disks are shared with a backup set, after the folders of the sets have changed.
+    package func examineDisks() async throws {
+        for known in context.stores.attached where !known.store.site.isBucket {
+            let sharesDisk = await opener.ports.sharesDisk(known.store.site)
+            guard !Task.isCancelled else { return }
+            try await context.note(about: known.id) { $0.sharesDisk = sharesDisk }
+        }
+    }
+
+    private func examineSources(of snapshot: Snapshot) async throws {
+        for known in context.stores.attached { try await opener.noteSources(of: [snapshot], onDiskOf: known.store) }
     }
 
     package func close() async {

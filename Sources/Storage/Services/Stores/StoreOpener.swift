@@ -36,6 +36,7 @@ struct StoreOpener: Sendable {
                 record.owner = keyOwner
                 record.sharesDisk = sharesDisk
             }
+            try await noteSources(of: context.catalog.snapshots().newestOfEach, onDiskOf: store)
             return holder
         } catch {
             await holder.close()

@@ -9,6 +9,8 @@ package struct StorePorts: Sendable {
     let keepIndexes: @Sendable (Set<NodeID>) async -> Void
     /// Whether a folder is on a disk that it would have to protect.
     let sharesDisk: @Sendable (StoreSite) async -> Bool
+    /// Those of the folders that would be lost with a store's disk; nil if that could not be found out.
+    package var foldersOnDisk: @Sendable (StoreSite, [String]) async -> Set<String>? = { _, _ in nil }
 
     package init(
         medium: @escaping @Sendable (StoreSite) throws -> any StoreMedium,

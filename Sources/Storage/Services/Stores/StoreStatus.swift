@@ -77,6 +77,8 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var lostAt: Int64?
     /// Replicas that an audit could not read, and that have not been replaced yet; nil if there are none.
     package var suspectChunks: Int?
+    /// When the node's newest backup was made, if even that one is overdue. No store is up to date then.
+    package var staleSince: Int64?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }
@@ -99,7 +101,7 @@ extension StoreStatus {
             unprovedChunks: held?.holder.replicas.unproved ?? 0,
             isCurrent: isCurrent && store.role != nil && record.emptiedAt == nil,
             currentAt: record.currentAt?.milliseconds,
-            dueAt: (record.currentAt ?? record.addedAt).advanced(by: store.awayMax).milliseconds,
+            dueAt: known.dueAt(now).milliseconds,
             mayUnplug: !store.site.isBucket && !known.isInUse && (isCurrent || store.role == nil),
             freeBytes: known.attached == nil ? nil : known.freeBytes, listedAt: record.listedAt?.milliseconds,
             needsOldPhrase: store.role != nil && record.owner != nil && record.owner != phrase,

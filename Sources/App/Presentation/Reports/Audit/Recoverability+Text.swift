@@ -13,7 +13,7 @@ extension Recoverability {
         }
         for item in backups + items.filter({ $0.kind == .database && !$0.survivesMachineLoss }) {
             table.add([
-                item.title, time.relative(item.wholeAt),
+                item.title, time.shortAgo(item.wholeAt),
                 item.needsDisk == true ? "with its disk" : answer(item.isRestorable), answer(item.survivesMachineLoss),
                 answer(item.survivesSiteLoss), item.spareHolders < 0 ? "–" : HumanText.number(item.spareHolders),
             ])

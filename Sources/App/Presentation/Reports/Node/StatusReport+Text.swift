@@ -45,7 +45,7 @@ extension OwnerStatus {
     package func facts(_ time: TimeText) -> Facts {
         var facts = Facts()
         facts.add(
-            "snapshots", HumanText.number(snapshots) + (lastSnapshotAt.map { ", latest \(time.relative($0))" } ?? ""))
+            "snapshots", HumanText.number(snapshots) + (lastSnapshotAt.map { ", latest \(time.shortAgo($0))" } ?? ""))
         if isCheckingCatalog == true {
             facts.add("catalog", "being checked after an unclean shutdown; prunes wait until then")
         }
@@ -107,7 +107,7 @@ extension OwnerStatus {
         for set in sets {
             let next = set.nextAt.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "on demand"
             table.add([
-                set.name, set.schedule ?? "–", HumanText.number(set.snapshots), time.relative(set.lastAt),
+                set.name, set.schedule ?? "–", HumanText.number(set.snapshots), time.shortAgo(set.lastAt),
                 set.isRunning ? "running" : next,
             ])
         }

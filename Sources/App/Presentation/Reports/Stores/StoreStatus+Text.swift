@@ -42,8 +42,9 @@ extension StoreStatus {
     /// As after a recovery from elsewhere: nothing is known of its content.
     var isUnseen: Bool { state != .attached && listedAt == nil && currentAt == nil && chunks == 0 }
 
-    private var currentState: String {
-        lackingChunks > 0 ? "caught up, but lacks \(HumanText.count(lackingChunks, "chunk"))" : "up to date"
+    private func currentState(_ time: TimeText) -> String {
+        if lackingChunks > 0 { return "caught up, but lacks \(HumanText.count(lackingChunks, "chunk"))" }
+        return staleSince.map { "caught up, but the last backup was \(time.ago($0))" } ?? "up to date"
     }
 
     fileprivate var shortState: String {
@@ -51,12 +52,13 @@ extension StoreStatus {
         if problem != nil { return isFull ? "is full" : "has failed" }
         if destination?.state == .busy { return "is busy" }
         if lackingChunks > 0 { return "lacks \(HumanText.count(lackingChunks, "chunk"))" }
-        return isCurrent ? "is up to date" : "is behind"
+        guard isCurrent else { return "is behind" }
+        return staleSince == nil ? "is up to date" : "has no recent backup"
     }
 
     func summary(_ time: TimeText) -> String {
-        let behind = currentAt.map { "last up to date \(time.words($0))" } ?? "no complete replica yet"
-        let age = isUnseen ? "not seen by this machine yet" : isCurrent ? currentState : behind
+        let behind = currentAt.map { "last up to date \(time.ago($0))" } ?? "no complete replica yet"
+        let age = isUnseen ? "not seen by this machine yet" : isCurrent ? currentState(time) : behind
         let content = isReadOnly ? "only read" : age
         if let destination, destination.state == .emptied { return destination.text(time) }
         if let destination, destination.state == .busy, destination.cause != nil {
@@ -98,9 +100,9 @@ extension StoreStatus {
     package func ejection(_ time: TimeText) -> String {
         let name = SafeText.line(name)
         guard state != .unplugged else { return "\(name) is not plugged in" }
-        let age = currentAt.map { "was last up to date \(time.words($0))" } ?? "has no complete replica yet"
-        let content =
-            isReadOnly ? "is closed" : !isCurrent ? age : lackingChunks > 0 ? "has " + currentState : "is up to date"
+        let age = currentAt.map { "was last up to date \(time.ago($0))" } ?? "has no complete replica yet"
+        let current = lackingChunks > 0 || staleSince != nil ? "has " + currentState(time) : "is up to date"
+        let content = isReadOnly ? "is closed" : isCurrent ? current : age
         return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"
     }
 }

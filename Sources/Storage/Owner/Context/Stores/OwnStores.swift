@@ -39,7 +39,14 @@ package struct KnownStore: Sendable {
     package var isAway: Bool { status.state == .away }
 
     /// Whether it has gone without catching up for longer than is normal.
-    package func isOverdue(at now: Timestamp) -> Bool { now.since(record.currentAt ?? record.addedAt) > store.awayMax }
+    package func isOverdue(at now: Timestamp) -> Bool { now > dueAt(now) }
+
+    /// By when it has to have caught up again. If it is not known when it last did, that time has passed.
+    package func dueAt(_ now: Timestamp) -> Timestamp {
+        let current = record.currentAt ?? record.addedAt
+        return current.ifPast(at: now) == nil
+            ? now.advanced(by: .zero - Limits.clockSkew) : current.advanced(by: store.awayMax)
+    }
 
     package var isOffSite: Bool { store.isOffSite && (!store.kind.isOnThisMachine || isUnplugged) }
 
@@ -70,6 +77,8 @@ package final class OwnStores: Sendable {
     package let known = Latest<[KnownStore]>([])
     /// Looks for stores that have come, and returns once those are open.
     package let lookAgain = Latest<@Sendable () async -> Void>({})
+    /// Notes which of the open disks also have the files of a new snapshot.
+    package let examineSources = Latest<@Sendable (Snapshot) async throws -> Void>({ _ in })
     let saving = AsyncLock()
     private let destinations: SharedDestinationTable
 

@@ -20,6 +20,8 @@ package struct StoreRecord: Observation, Equatable {
     package var keepsOldSnapshots = false
     /// It is on the disk of the data directory, or of a backup set.
     package var sharesDisk = false
+    /// The keys of the series whose files are on its disk.
+    package var seriesOnDisk: Set<String> = []
     package var listedAt: Timestamp?
     /// When its daily work was last done.
     package var tendedAt: Timestamp?
@@ -94,6 +96,8 @@ package struct StoreRecord: Observation, Equatable {
         guard reader.remaining > 0 else { return }
         let space = try reader.raw(2).map { $0 == 1 }
         (hasDroppedChunks, keepsOldSnapshots) = (space[0], space[1])
+        guard reader.remaining > 0 else { return }
+        seriesOnDisk = Set(try reader.all { (reader) throws(WireError) in try reader.longText() })
     }
 
     private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
@@ -129,5 +133,6 @@ package struct StoreRecord: Observation, Equatable {
         writer.put(long: (fileSystem ?? "").utf8)
         writer.put(emptiedAt ?? Timestamp(milliseconds: 0))
         writer.put(raw: [hasDroppedChunks, keepsOldSnapshots].map { UInt8($0 ? 1 : 0) })
+        writer.put(all: seriesOnDisk.sorted()) { $1.put(long: $0.utf8) }
     }
 }

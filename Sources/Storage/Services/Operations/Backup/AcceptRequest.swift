@@ -36,8 +36,8 @@ package struct AcceptRequest: Operation {
         var record = try await context.observed(SourceRecord.self, of: series) ?? SourceRecord()
         var hasFailed = try await context.observed(FailureRecord.self, of: series) != nil
         if !owner.isScheduled(newest.notes.set), owner.sets.dismissFailure(of: newest.notes.set) { hasFailed = true }
-        let age = context.time.now.since(newest.createdAt)
-        let isLate = age > AgeRule.limit(usualGap: AgeRule.habit(of: own, record))
+        let habit = RecencyRule.Promise.habit(usualGap: AgeRule.habit(of: own, record))
+        let isLate = RecencyRule.judge(habit, newest: newest.createdAt, now: context.time.now).isAlarming
         let accepted = record.warnings.filter { $0.baseline == nil }.map { SourceProblem($0, base: newest.base) }
         if !accepted.isEmpty { report.accepted = (report.accepted ?? []) + accepted }
         record.accept()
