@@ -95,12 +95,12 @@ extension Oracle {
             state.withLock({ $0.nodes[node]?.isHonest }) == true
         else { return }
         if SealedChunk.id(of: crossing.bytes) == chunk { return tally.state("chunk returned") }
-        // An outcome is short, signed and says so; anything else is no answer an honest holder gives.
-        guard crossing.bytes.count < 200, crossing.bytes.starts(with: Self.outcomeStart) else {
+        guard crossing.bytes.count < 200, Self.refusalStarts.contains(where: crossing.bytes.starts) else {
             return violate(.receiptKept, "\(node.short) returns wrong bytes for \(chunk.short)")
         }
         tally.state("retrieval refused")
     }
 
-    private static let outcomeStart = WireWriter(.outcome, capacity: 8).bytes
+    /// An honest holder's other answers. It refuses a request whose count a fault has damaged as too large.
+    private static let refusalStarts = [MessageKind.outcome, .requestRefusal].map { WireWriter($0, capacity: 8).bytes }
 }
