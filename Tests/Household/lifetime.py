@@ -244,6 +244,11 @@ def lost_packs_are_found_and_replaced(home):
     for packs in home.disk.packs, garden.path("/var/lib/quloud/blobs").glob("??/*"):
         max(packs, key=lambda pack: pack.stat().st_size).unlink()
     home.half_a_year_passes()
+    until("status blames the disk", lambda: "own_store_damaged" not in [one["name"] for one in home.status()["findings"]])
+    hint = home.nas.sudo("quloud status", 3).says("check the disk and its cable.*")[0]
+    for command in re.findall("`(.*?)`", hint):
+        home.nas.sudo(command)
+    home.await_green()
     expect(any(int(event["fields"]["lost"]) for event in home.events("audit.finished")), "an audit has found the loss")
     # By a repair, or by a scheduled backup that was running when the audit found it.
     expect(home.status()["owner"]["chunksBelowQuorum"] == 0, "the replicas have been replaced")
@@ -252,6 +257,7 @@ def lost_packs_are_found_and_replaced(home):
 def the_remaining_years_pass(home):
     for _ in range(home.size.half_years - 1):
         home.half_a_year_passes()
+        home.await_green()
         home.tell("half a year has passed")
 
 

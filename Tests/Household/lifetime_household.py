@@ -145,7 +145,6 @@ class Household:
         self.back_up_documents()
         self.await_audits()
         self.drill()
-        self.await_green()
 
     def await_audits(self):
         def obstacle():
