@@ -44,6 +44,19 @@ import Testing
             return pack
         }
 
+        private static let friendsRoom = 2 * Announcement.roomMin
+
+        static func nearItsReserve(_ settings: inout HolderSettings) {
+            settings.reserveFreeBytes = (1 << 40) - friendsRoom
+        }
+
+        /// Leaves a friend that is `nearItsReserve` nothing else.
+        func fillFriend() async throws {
+            let batch = home.holders[0].blobs.batch(into: PackID(Bytes32()), isNew: true)
+            try await batch.write([UInt8](repeating: 0, count: Int(Self.friendsRoom))[...], at: 0)
+            try await batch.commit()
+        }
+
         func backUp(_ folder: String, _ count: Int, seed: UInt64) async throws -> SnapshotID {
             home.tree.write("\(folder)/file", testBytes(count, seed: seed))
             return try await home.node().owner().backup(BackupTask([Array(folder.utf8)])) { _ in }.snapshot.id
@@ -51,10 +64,12 @@ import Testing
     }
 
     private func withStore(
-        isBucket: Bool, holders: Int = 0, role: StoreRole = .extra, _ body: (Small) async throws -> Void
+        isBucket: Bool, holders: Int = 0, role: StoreRole = .extra, friend: ((inout HolderSettings) -> Void)? = nil,
+        _ body: (Small) async throws -> Void
     ) async throws {
         try await Home.with(holders: holders) { home in
-            (home.settings.isAlone, home.sets) = (holders == 0, [])
+            if let friend { try await home.addHolder(friend) }
+            (home.settings.isAlone, home.sets) = (home.holders.isEmpty, [])
             let reserve = isBucket ? 0 : OwnStore.reserve(sharesDisk: false)
             let place = InMemoryStorePlace(isBucket: isBucket, totalBytes: reserve + 4_000_000)
             let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
@@ -250,6 +265,34 @@ import Testing
             try #require(owner.context.stores[small.id]?.record.outOfReach ?? 0 > 0)
             #expect(try await owner.context.storesWithNewestHead().isEmpty)
             #expect(try await small.home.catalog.pendingReleases()[small.id]?.bytes ?? 0 > 100_000)
+        }
+    }
+
+    @Test func aFullFriendKeepsTheHeadOfTheSnapshotsThatItHas() async throws {
+        try await withStore(isBucket: false, friend: Small.nearItsReserve) { small in
+            let letters = try await small.backUp("/letters", 100_000, seed: 1)
+            try await small.fillFriend()
+            _ = try await small.backUp("/photos", 1_000_000, seed: 2)
+            try await small.home.node().owner().publishHead()
+            let refusal = await #expect(throws: PruneError.self) { try await small.home.perform(PruneRequest()) }
+            #expect(refusal?.explain { _ in "ben" }.message.contains("ben is full") == true)
+
+            // The fire takes the disk too.
+            small.home.loseMachine()
+            _ = try await small.home.node().owner().recover { _ in }
+            #expect(try await small.home.snapshots() == [letters.description])
+            #expect(try await small.home.restored() == ["/letters/file": testBytes(100_000)])
+        }
+    }
+
+    @Test func aPruneGivesTheListToAFriendWhoseQuotaIsUsedUp() async throws {
+        try await withStore(isBucket: false, friend: { $0.grantBytes = 2 << 20 }) { small in
+            _ = try await small.backUp("/letters", 100_000, seed: 1)
+            _ = try await small.backUp("/films", 3_000_000, seed: 3)
+            _ = try await small.backUp("/photos", 100_000, seed: 2)
+            try #require(try await small.home.catalog.headKeepers().isEmpty)
+            try await small.home.perform(PruneRequest(dropsUnfinished: true))
+            #expect(try await small.home.catalog.headKeepers() == [small.home.holders[0].keys.id])
         }
     }
 

@@ -45,10 +45,12 @@ package struct HeadKeeper: Sendable {
 
     /// Gives the head to every node that holds a chunk of this owner, and notes which keep it. Once a quorum does, the others
     /// are given a moment more: the daemon goes round again every hour. Nodes that are away are tried again for a while.
+    /// No peer gets a head whose list is only in own stores: with those, a fire would take every earlier snapshot too.
     /// - Throws: `HistoryError` when a node keeps a head that this history does not contain; `CatalogError`.
     @discardableResult
     package func spread(_ head: HeadRecord) async throws -> HeadCopies {
-        let nodes = try await context.holdingNodes()
+        let hasList = try await ListAtPeers(of: head, in: context).isComplete
+        let nodes = hasList ? try await context.holdingNodes() : []
         let enough = min(max(1, context.settings.historyCopies), nodes.count)
         let start = context.time.uptime
         let stores = try await giveToStores(head)

@@ -102,6 +102,8 @@ package struct Prune: Sendable {
 
     /// An older head leads to chunks that go now.
     private func spread(_ head: HeadRecord) async throws {
+        // Pruning is how a full holder gets space for the rest.
+        try await ListAtPeers(of: head, in: context).complete()
         let copies = try await HeadKeeper(context).spread(head)
         let holding = try await context.holdingNodes()
         let wanted = min(context.settings.copies, holding.count)
@@ -124,7 +126,8 @@ package struct Prune: Sendable {
             return "out of reach: \(cause.message)"
         }
         guard profile.worksWith(.own) else { return "on version \(profile.version), which has another protocol" }
-        return profile.store.trouble ?? (profile.store.limit == .disk ? "full" : "online, but has not stored it")
+        let isFull = profile.store.limit == .disk || context.destinations[node].state == .full
+        return profile.store.trouble ?? (isFull ? "full" : "online, but has not stored it")
     }
 
     private func prune(_ chunks: [NumberedChunk], isDry: Bool, into result: inout PruneResult) async throws {
