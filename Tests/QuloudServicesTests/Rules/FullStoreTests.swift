@@ -296,6 +296,20 @@ import Testing
         }
     }
 
+    @Test func forgettingFreesAStoreWhileTheFriendIsFullToo() async throws {
+        try await withStore(isBucket: false, friend: Small.nearItsReserve) { small in
+            let letters = try await small.backUp("/letters", 100_000, seed: 1)
+            let films = try await small.backUp("/films", 2_000_000, seed: 2)
+            let owner = try await small.home.node().owner()
+            try await owner.writeHistory(.annotate([letters]) { $0.tags = ["kept"] }) { _ in }
+            _ = try await small.fill()
+            try await small.fillFriend()
+            #expect(try await owner.forget([films]) { _ in } == ([films], 0))
+            #expect(try await small.place.blobs.room().freeBytes > 1_000_000)
+            #expect(try await small.context.storesWithNewestHead() == [small.id])
+        }
+    }
+
     @Test func onlyAFullQuotaCallsForMoreQuota() {
         for limit in SpaceLimit.allCases {
             let shortage = SpaceShortage(.member, limit: limit)

@@ -3,9 +3,7 @@ import QuloudCrypto
 
 extension HistoryWriter {
     /// Changes the history although no destination has space for the new list. Its chunks stay in the catalog and count
-    /// as missing, so stores get them, and only then the head, as soon as they can.
-    ///
-    /// Not for an owner with holders: they would take the head without its list.
+    /// as missing, so destinations get them, and only then the head, as soon as they can.
     package func writeLocally(_ change: Change) async throws -> Written {
         while true {
             try Task.checkCancellation()

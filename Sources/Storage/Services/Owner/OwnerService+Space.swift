@@ -27,7 +27,7 @@ extension OwnerService {
     private func forget(
         _ snapshots: Set<SnapshotID>, despite full: DestinationsFull, _ observer: @escaping Observer
     ) async throws -> (forgotten: Set<SnapshotID>, headCopies: Int) {
-        guard !fullStores.isEmpty, try await context.holdingNodes().isSubset(of: context.stores.ids) else { throw full }
+        guard !fullStores.isEmpty else { throw full }
         let written = try await changingHistory(observer) {
             try await HistoryWriter(context).writeLocally(.forget(snapshots))
         }
