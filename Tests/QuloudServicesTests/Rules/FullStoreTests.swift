@@ -248,6 +248,21 @@ import Testing
         }
     }
 
+    @Test func aDelegateIsToReplaceTheReplicasOfAnEmptiedStore() async throws {
+        try await withStore(isBucket: true, holders: 3, role: .counted) { small in
+            _ = try await small.backUp("/letters", 100_000, seed: 1)
+            let context = try await small.context
+            func copies() async throws -> Set<Int> {
+                var list = RepairList(context, rebuildsPieces: false)
+                return Set(try await list.next()?.flatMap(\.rows).map(\.copies) ?? [])
+            }
+            #expect(try await copies() == [2])
+            small.place.change { $0.id = nil }
+            await context.stores.lookAgain.value()
+            #expect(try await copies() == [3])
+        }
+    }
+
     @Test func aDiskThatCannotGetTheNewDataKeepsItsOldSnapshot() async throws {
         try await withStore(isBucket: false, holders: 1) { small in
             let old = try await small.backUp("/letters", 100_000, seed: 1)

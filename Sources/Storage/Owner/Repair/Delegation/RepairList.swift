@@ -53,7 +53,7 @@ struct RepairList: Sendable {
         return chunks.compactMap { chunk in
             let all = replicas[chunk.id, default: []].filter(\.state.counts).map(\.node)
             let holders = all.filter { context.destinations[$0].kind.isInNetwork }
-            let counted = all.count { context.destinations[$0].role == .counted }
+            let counted = all.count { context.destinations[$0].replicasCount(for: .repair) }
             let wanted = max(1, chunk.quorum - counted + holders.count)
             let siblings = rebuildsPieces ? chunk.piece.flatMap { pieces[$0.chunk] } ?? [] : []
             guard !holders.isEmpty || siblings.contains(where: \.isThere) else { return nil }
