@@ -18,6 +18,8 @@ extension HolderRole {
             unreadable: values.unreadable,
             capacityBytes: context.settings.capacityBytes, freeBytes: free ?? 0, leavesAt: context.departure.end,
             dropped: values.dropped)
+        let fault = context.watch.fault ?? (free == nil ? .hung : nil)
+        status.fault = fault.map { "\($0)" }
         status.indexChecked = context.indexCheck.value
         if case .bucket(let upkeep) = store {
             status.bucket = upkeep.bucket.status(upkeep.gate.budget.reads, storedBytes: status.storedBytes)

@@ -7,11 +7,7 @@ extension HolderStatus {
         if let problem, bucket != nil {
             findings.append(Finding(.attention, .storeTroubled, problem, hint: BucketStatus.troubleHint))
         } else if let problem {
-            findings.append(
-                Finding(
-                    .attention, .storeTroubled, problem,
-                    hint: "check the disk and that it is mounted; if the data is gone for good, rebuild the index: "
-                        + "stop the node, move index.sqlite* and store.id out of the data directory, and start it"))
+            findings.append(Finding(.attention, .storeTroubled, problem, hint: diskHint))
         } else if let leavesAt {
             findings.append(leaving(by: leavesAt, time))
         } else if let excess = QuotaAdvice.excess(stored: storedBytes, capacity: capacityBytes, members: members) {
@@ -59,6 +55,19 @@ extension HolderStatus {
                         : "if the number grows, check the disk with `smartctl -a`"))
         }
         return findings
+    }
+
+    /// A new index helps only if the data is gone.
+    private var diskHint: String {
+        switch StoreState.Fault.allCases.first(where: { "\($0)" == fault }) {
+        case .hung: "check the disk, its cable and its mount; the node resumes by itself once the disk responds"
+        case .unwritable:
+            "check that the disk is mounted read-write, has space, and that the node's user may write to it"
+        case .unreadable: "check the disk with `dmesg` and `smartctl -a`, and that the node's user may read it"
+        case .absent, .missingFiles, nil:
+            "check the disk and that it is mounted; if the data is gone for good, rebuild the index: "
+                + "stop the node, move index.sqlite* and store.id out of the data directory, and start it"
+        }
     }
 
     private func leaving(by end: Int64, _ time: TimeText) -> Finding {

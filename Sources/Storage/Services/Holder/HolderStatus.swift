@@ -4,6 +4,8 @@ import QuloudMembership
 package struct HolderStatus: Codable, Sendable, Equatable {
     /// A problem that affects the whole store; nil if there is none.
     package var problem: String?
+    /// Its kind: "hung", "absent", "unwritable", "unreadable" or "missingFiles"; nil if that is unknown.
+    package var fault: String?
     package var chunks: Int
     package var storedBytes: Int64
     package var trashedChunks: Int
