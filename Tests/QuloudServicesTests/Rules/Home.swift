@@ -35,6 +35,7 @@ final class Home {
     let target = InMemoryTree()
     let commands = ScriptedCommands()
     let databases: InMemoryDatabases
+    let rehearsal = RehearsalMachine()
     /// What `--stdin` reads.
     let input = Latest<[UInt8]>([])
     var settings = OwnerSettings()
@@ -135,8 +136,9 @@ final class Home {
             keys: try OwnerKeys(root: SecretBytes(copying: TokenBench.bytes(8))), catalog: catalog,
             fabric: fabric.owner(as: id),
             time: time, entropy: entropy(), settings: settings, ownNode: id, databases: databases, accounts: accounts)
-        let owner = OwnerService(
+        var owner = OwnerService(
             context, tree: tree, sets: BackupSets(sets, commands: commands), extensions: extensions)
+        owner.rehearsalPorts = rehearsal.ports
         let unused = Failure(.notFound, "this node has no such part")
         var node = NodeServices(
             node: id, dataDirectory: "/data", isRunning: true, owner: { [owner] in owner },

@@ -50,6 +50,11 @@ import Testing
             return report.loss.map { Failure($0.kind, names) }
         },
         DrillRequest.name: { home, _, _ in try await home.perform(DrillRequest()).loss },
+        RehearsalRequest.name: { home, _, _ in
+            let reports = try await home.perform(RehearsalRequest())
+            #expect(reports.map(\.outcome) == [.passed], "\(reports)")
+            return nil
+        },
         HealRequest.name: { home, _, _ in
             try await home.perform(HealRequest())
             return nil

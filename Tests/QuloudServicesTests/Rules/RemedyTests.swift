@@ -142,6 +142,24 @@ import Testing
             act: { home in
                 for holder in home.holders { holder.connection.setCut(false) }
             }, commands: ["drill"]),
+        .rehearsalFailed: Row(
+            cause: { home in
+                let manifest = try await home.catalog.snapshots()[0].manifest.id
+                for holder in home.holders {
+                    holder.blobs.lose(try await holder.index.holdings(of: [manifest])[manifest, default: []].map(\.key))
+                }
+                try await home.perform(RehearsalRequest())
+            }, commands: ["audit", "repair", "drill --recovery"]),
+        .rehearsalUnfinished: Row(
+            cause: { home in
+                home.rehearsal.isFull.set(true)
+                try await home.perform(RehearsalRequest())
+            }, act: { $0.rehearsal.isFull.set(false) }, commands: ["drill --recovery"]),
+        .rehearsalOld: Row(
+            cause: { home in
+                try await home.perform(RehearsalRequest())
+                home.time.pass(Home.day * 121)
+            }, commands: ["drill --recovery"]),
         .chunksLost: Row(
             cause: { home in
                 for holder in home.holders { holder.blobs.empty() }
@@ -300,6 +318,7 @@ import Testing
             try await home.perform(AcceptRequest(argument))
         case "backup": try await home.backUp(argument)
         case "drill": try await home.perform(DrillRequest(sets: argument.isEmpty ? [] : [argument]))
+        case "drill --recovery": try await home.perform(RehearsalRequest(destinations: [argument]))
         case "audit": try await home.perform(AuditRequest())
         case "repair": try await home.perform(HealRequest())
         case "recover": try await home.perform(RecoverRequest())

@@ -143,11 +143,13 @@ struct OwnerComponent: Component {
             failedFiles: FailedFiles(in: directory.state),
             sources: SetSources(
                 dumps: DumpPrograms(directory), helper: directory.helper(isDaemon: environment.isDaemon)))
-        return OwnerService(
+        var service = OwnerService(
             context, tree: tree, folders: await folders(configuration, in: tree), sets: sets,
             plan: .init(configuration),
             background: background, board: board, friends: environment.friends, extensions: extensions,
             logger: environment.logger)
+        service.rehearsalPorts = RehearsalPorts(directory)
+        return service
     }
 
     private func settings(_ configuration: Configuration) -> OwnerSettings {

@@ -12,6 +12,7 @@ extension OwnerStatus {
         findings += setFindings(time)
         findings += drillFindings(time)
         findings += (failedChecks ?? []).map { $0.finding(time) }
+        findings += (rehearsals ?? []).compactMap { $0.finding(time) }
         findings += holderFindings(time)
         findings += fullHolders.findings
         findings += headFindings

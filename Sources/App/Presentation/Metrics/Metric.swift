@@ -20,6 +20,8 @@ package enum Metric: String, Sendable, CaseIterable {
     case oldestProof = "quloud_oldest_proof_timestamp_seconds"
     case lastDrill = "quloud_last_drill_timestamp_seconds"
     case drillFailed = "quloud_last_drill_failed_files"
+    case rehearsalPassed = "quloud_last_passed_rehearsal_timestamp_seconds"
+    case rehearsalFailed = "quloud_rehearsal_failed"
     case chunks = "quloud_chunks"
     case belowQuorum = "quloud_chunks_below_quorum"
     case withoutReplica = "quloud_chunks_without_replica"
@@ -74,6 +76,8 @@ package enum Metric: String, Sendable, CaseIterable {
         case .oldestProof: "Time of the oldest proof among the replicas on a holder."
         case .lastDrill: "Time of the set's last restore drill."
         case .drillFailed: "Number of files that the set's last drill could not restore."
+        case .rehearsalPassed: "Time at which a recovery from an own store, or from @holders, last passed a rehearsal."
+        case .rehearsalFailed: "1 if the last rehearsal of a recovery from there failed or could not run."
         case .chunks: "Number of chunks in this node's backups."
         case .belowQuorum: "Number of chunks with fewer replicas than required."
         case .withoutReplica: "Number of chunks with no replica left, or too few pieces to be restored."
@@ -106,6 +110,7 @@ package enum Metric: String, Sendable, CaseIterable {
         case .whole, .recoverable, .spareHolders, .siteOnly: ["set"]
         case .oldestProof, .given, .lastSeen: ["holder"]
         case .direct: ["peer"]
+        case .rehearsalPassed, .rehearsalFailed: ["destination"]
         case .storeAttached, .storeBytes, .storeLacking, .storeCurrent: ["store"]
         case .replicas, .heldChunks: ["state"]
         case .dropped: ["reason"]

@@ -59,6 +59,10 @@ extension OwnerStatus {
             metrics.add(.lastDrill, at: drill.finishedAt, drill.set)
             metrics.add(.drillFailed, drill.failed, drill.set)
         }
+        for rehearsal in rehearsals ?? [] {
+            metrics.add(.rehearsalPassed, at: rehearsal.passedAt, rehearsal.destination)
+            metrics.add(.rehearsalFailed, rehearsal.problem != nil, rehearsal.destination)
+        }
         metrics.add(.chunks, chunks)
         metrics.add(.belowQuorum, chunksBelowQuorum)
         metrics.add(.withoutReplica, chunksWithoutReplica)

@@ -151,6 +151,9 @@ extension NodeEvent {
             .init(.warning, "A backup reuses chunks that have less redundancy than it requires.", [.subject])
         case .receiptsVoid: .init(.warning, "Holders sent invalid receipts, which were ignored.", [.subject])
         case .drillFinished: .init(.info, "A drill finished.", [.set, .files, .failed, .seconds, .bytes])
+        case .rehearsalPassed: .init(.info, "The rehearsal of a recovery passed.", [.subject, .seconds])
+        case .rehearsalFailed:
+            .init(.error, "The rehearsal of a recovery failed, or could not run.", [.subject, .seconds, .error])
         case .restoreFinished: .init(.info, "A restore finished.", [.snapshotID, .files, .bytes, .problems, .seconds])
         case .holderSlow: .init(.warning, "A read waits for a holder that is slow or frozen.", [])
         case .restoreOutdated: .init(.warning, "A newer snapshot than the restored one may exist.", [.subject])

@@ -82,6 +82,8 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case placingWeaker = "placing.weaker"
     case receiptsVoid = "receipts.void"
     case drillFinished = "drill.finished"
+    case rehearsalPassed = "rehearsal.passed"
+    case rehearsalFailed = "rehearsal.failed"
     case restoreFinished = "restore.finished"
     case restoreOutdated = "restore.outdated"
     case holderSlow = "holder.slow"

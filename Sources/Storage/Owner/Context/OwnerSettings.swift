@@ -52,6 +52,8 @@ package struct OwnerSettings: Sendable {
     package var up: RateLimit?
     /// This machine looks at what another one backs up, and never writes history.
     package var readsOnly = false
+    /// This work only tries a recovery, and changes nothing at any destination; nil otherwise.
+    package var rehearsal: RehearsalForm?
     /// Manifests are taken from the catalog where it has them, and not from holders.
     package var usesKeptChunks = true
     /// Identifies this machine, as in `StoreState.bucketMachine`.
@@ -84,7 +86,7 @@ package struct OwnerSettings: Sendable {
     var forClient: DestinationClient.Settings {
         DestinationClient.Settings(
             brokerPatience: brokerPatience, linkPatience: linkPatience, hasBroker: hasBroker, isAlone: isAlone,
-            strangers: strangers)
+            strangers: strangers, refusesChanges: rehearsal != nil)
     }
 
     package func isThisSite(_ label: String) -> Bool { !site.isEmpty && label == site }

@@ -8,6 +8,7 @@ package final class ReleaseLock: Sendable {
     private struct State {
         var side = Side.upload
         var users = 0
+        var waitingReleases = 0
         var freed = Promise<Void>()
     }
     private let state = Mutex(State())
@@ -22,12 +23,21 @@ package final class ReleaseLock: Sendable {
         return try await body()
     }
 
+    /// For a rehearsal, which would take a chunk that is released meanwhile for lost.
+    package func withholding<Value>(_ body: () async throws -> Value) async throws -> Value {
+        try await uploading(body)
+    }
+
+    package var keepsReleaseWaiting: Bool { state.withLock { $0.waitingReleases > 0 } }
+
     /// Returns `nil` without running `body` if uploads go on for too long.
     func releasing<Value>(_ time: any TimeSource, _ body: () async throws -> Value?) async throws -> Value? {
         guard !isSuspended.value else { return nil }
         let deadline = time.uptime + Self.releasePatience
         while let freed = enter(.release) {
             guard time.uptime < deadline else { return nil }
+            state.withLock { $0.waitingReleases += 1 }
+            defer { state.withLock { $0.waitingReleases -= 1 } }
             try await freed.wait(atMost: deadline - time.uptime, time)
         }
         defer { leave() }

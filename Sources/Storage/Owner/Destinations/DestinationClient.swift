@@ -38,6 +38,7 @@ package struct DestinationClient: Asking, Broadcast {
         let hasBroker: Bool
         let isAlone: Bool
         let strangers: Strangers?
+        var refusesChanges = false
     }
 
     /// The way to an own store, or why there is none now; nil for any other node.
@@ -60,6 +61,7 @@ package struct DestinationClient: Asking, Broadcast {
         _ node: NodeID, _ kind: QuestionKind, timeout: Duration, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable (UnsafeRawBufferPointer) -> Answer?
     ) async throws(FabricError) -> Answer {
+        try refuseChange(kind, request)
         if let disk = policy.exportDisk, disk.node == node {
             return try await disk.channel.ask(node, kind, timeout: timeout, request: request, accept: accept)
         }
@@ -112,6 +114,7 @@ package struct DestinationClient: Asking, Broadcast {
         _ kind: QuestionKind, patience: Duration, limit: Int, request: @Sendable (ReturnAddress) -> [UInt8],
         accept: @Sendable ([UInt8]) -> Answer?
     ) async throws(FabricError) -> [Answer] {
+        try refuseChange(kind, request)
         // `accept` takes each node's answer only once, so those from before a failure have to be kept.
         let heard = Gathered<Answer>()
         @Sendable func keep(_ bytes: [UInt8]) -> Answer? {

@@ -57,12 +57,14 @@ package final class UploadSession: Sendable {
     }
 
     package func open() async throws(FabricError) {
+        try client.refuseUpload()
         try await patiently { () throws(FabricError) in try await channel?.open(mailbox, limits: limits) }
     }
 
     /// As `HolderChannel.offer`. Offers in lanes reach no stranger.
     @discardableResult
     package func offer(_ offers: [Offer]) async throws(FabricError) -> Set<ChunkID> {
+        try client.refuseUpload()
         guard let channel else { throw DestinationClient.noNetwork }
         offersUnderWay.update { $0 += 1 }
         defer { offersUnderWay.update { $0 -= 1 } }

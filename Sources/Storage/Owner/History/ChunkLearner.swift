@@ -62,17 +62,20 @@ actor ChunkLearner {
         if content.isIndexed { try await keep(content.list) }
     }
 
-    /// All that a snapshot needs.
+    /// All that a snapshot needs, or a sample of that. A light rehearsal learns nothing but samples.
     /// - Throws: `ChunkUnavailable` when its manifest cannot be read: then some of its chunks are known to nobody.
-    nonisolated func learn(_ snapshot: Snapshot) async throws {
+    nonisolated func learn(_ snapshot: Snapshot, sample: ManifestSample? = nil) async throws {
+        guard sample != nil || context.settings.rehearsal != .light else { return }
         let reader = ManifestReader(context)
         try await learn([snapshot.manifest], purpose: .metadata)
         try await keep([snapshot.manifest])
         let root = try await reader.root(of: snapshot)
-        try await learn(root.chunks, purpose: .metadata)
+        let chosen = sample?.choose(among: root.parts) ?? root.parts
+        var wanted = sample?.chunksMax ?? .max
+        try await learn(root.nodes + chosen.joined(), purpose: .metadata)
         try await keep(root.nodes)
         // Several at a time: each costs a round trip, and so does the search for its chunks.
-        for parts in root.parts.pages(of: 8) {
+        for parts in chosen.pages(of: 8) {
             // One that is lost must not hide those before it.
             try? await keep(Array(parts.joined()))
             var (refs, pieces) = ([ChunkRef](), [PieceList]())
@@ -86,6 +89,11 @@ actor ChunkLearner {
             } catch let error as ChunkUnavailable {
                 try await learn(refs, purpose: .data, pieces: pieces)
                 throw error
+            }
+            if sample != nil {
+                var seen: Set<ChunkID> = []
+                refs = Array(refs.filter { seen.insert($0.id).inserted }.prefix(wanted))
+                wanted -= refs.count
             }
             try await learn(refs, purpose: .data, pieces: pieces)
         }

@@ -17,6 +17,8 @@ struct LearnCustody: Sendable {
         let content = try await book.log.shelf.content(open: fetcher.bytes)
         try await learner.learn(content.leaves + content.references, purpose: .metadata)
         try await learn(book.missing, from: content.leaves, fetcher)
+        // Event logs and shares may name any number of chunks.
+        guard context.settings.rehearsal != .light else { return try await context.catalog.noteCustodyLearnt() }
         // Only now it is known what was trimmed.
         try await context.catalog.liveReferences { references in
             for purpose in [ChunkPurpose.data, .metadata] {

@@ -80,11 +80,7 @@ package struct Drill: Sendable {
     private static let retriedMax = 100
 
     private func content(of segment: Segment) async throws -> [UInt8] {
-        let chunk = try await ChunkFetcher(context).open(segment.chunk)
-        guard let range = chunk.range(of: segment.length, at: segment.chunkOffset) else { throw ManifestError.damaged }
-        let bytes = Array(chunk.payload[range])
-        guard SHA256.tree(bytes) == segment.digest else { throw ManifestError.damaged }
-        return bytes
+        try await ChunkFetcher(context).content(of: segment)
     }
 
     /// A dump that was cut off comes back exactly as it was saved, and may load without an error.

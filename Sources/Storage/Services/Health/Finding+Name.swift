@@ -16,6 +16,9 @@ extension Finding {
         case drillFailed = "drill_failed"
         case drillOld = "drill_old"
         case drillUnfinished = "drill_unfinished"
+        case rehearsalFailed = "rehearsal_failed"
+        case rehearsalUnfinished = "rehearsal_unfinished"
+        case rehearsalOld = "rehearsal_old"
         case auditFailed = "audit_failed"
         case headThin = "head_thin"
         case historyOld = "history_old"
@@ -125,6 +128,9 @@ extension Finding.Name {
         case .drillFailed: ("drill", "A drill could not restore some files correctly.")
         case .drillOld: ("drill", "A drill is overdue.")
         case .drillUnfinished: ("drill", "A drill ended with an error before it had a result.")
+        case .rehearsalFailed: ("recovery", "A recovery from a store, or from the holders, failed in a rehearsal.")
+        case .rehearsalUnfinished: ("recovery", "The rehearsal of a recovery could not run on this machine.")
+        case .rehearsalOld: ("recovery", "The last rehearsal of a recovery passed more than 120 days ago.")
         case .auditFailed: ("audit", "An audit ended with an error before it had a result.")
         case .headThin: ("recovery", "Too few holders have the catalog head, which a recovery starts from.")
         case .historyOld: ("history", "This machine does not have the newest snapshot list.")

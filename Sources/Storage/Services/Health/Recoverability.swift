@@ -43,6 +43,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var stores: [String]?
         /// It can be restored only after a disk has been plugged in; nil otherwise.
         package var needsDisk: Bool?
+        /// "passed" if a destination that has it passed a rehearsal, "failed" if all of those failed, else "untried".
+        package var rehearsal: RehearsalVerdict?
         /// The stores on the disk of its own files, if it has no other replica; nil otherwise.
         package var onlyOnSourceDisk: [String]?
     }

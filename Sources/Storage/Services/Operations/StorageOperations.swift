@@ -13,7 +13,7 @@ package enum StorageOperations {
         FolderSizesRequest.self,
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
-        WriteCardRequest.self, CardAuditRequest.self,
+        WriteCardRequest.self, CardAuditRequest.self, RehearsalRequest.self,
         // History
         SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self,
         ApplyPolicyRequest.self, PinRequest.self,

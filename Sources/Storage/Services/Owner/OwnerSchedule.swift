@@ -161,6 +161,14 @@ package actor OwnerSchedule {
             PeriodicTask("drills", title: "a scheduled drill", after: .seconds(600), every: Self.hour) { _ in
                 try await self.drill()
             },
+            PeriodicTask("rehearsals", title: "a scheduled rehearsal", after: Self.hour / 4, every: Self.hour / 6) {
+                observer in
+                for target in try await self.owner.dueRehearsals() {
+                    _ = try await self.perform(RehearsalRequest.name) {
+                        try await $0.rehearse(target, observer: observer)
+                    }
+                }
+            },
             PeriodicTask("pruning", title: "a scheduled prune", every: Self.hour) { _ in try await self.prune() },
             PeriodicTask("moving to new keys", title: "re-encryption", after: .seconds(120), every: Self.hour) { _ in
                 try await self.reseal()

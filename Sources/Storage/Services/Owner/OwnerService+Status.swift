@@ -40,6 +40,7 @@ extension OwnerService {
         if status.snapshots == 0, try await !context.catalog.forgotten().isEmpty { status.hasForgotten = true }
         let failed = try await failedChecks()
         status.failedChecks = failed.isEmpty ? nil : failed
+        try await addRehearsals(to: &status, without: unreachable)
         status.work = board.work
         status.stores = try await storeStatuses()
         if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }

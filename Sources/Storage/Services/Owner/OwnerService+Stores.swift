@@ -106,6 +106,7 @@ extension OwnerService {
                 now: context.time.now)
             status.staleSince = staleSince?.milliseconds
             if isBackingUp, known.writable != nil { status.mayUnplug = false }
+            if rehearsing.target.value?.store?.id == known.id { status.mayUnplug = false }
             return status
         }
         return try await withRecords(statuses)

@@ -19,6 +19,9 @@ package struct OwnerService: Sendable {
     package let extensions: ExtensionList
     /// What it does by itself while the node runs.
     package private(set) var plan: OwnerSchedule.Plan
+    /// nil where no recovery can be rehearsed.
+    package var rehearsalPorts: RehearsalPorts?
+    let rehearsing = RehearsalTurn()
     let turnstile = Turnstile()
     let stop = BackupStop()
     package let history = HistoryWatch()

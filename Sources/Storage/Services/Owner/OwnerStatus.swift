@@ -110,6 +110,10 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var drills: [Drill] = []
     /// Audits and drills that could not finish; nil if there are none.
     package var failedChecks: [FailedCheck]?
+    /// The rehearsals of a recovery from each own store, and from the holders; nil before the first backup.
+    package var rehearsals: [RehearsalStatus]?
+    /// When the current recovery phrase was last typed in for a rehearsal; nil if it never was.
+    package var phraseCheckedAt: Int64?
     /// The results of database drills; nil if there has been none.
     package var databases: Databases?
     /// The maximum age of the last drill; nil if there is no limit.

@@ -14,7 +14,9 @@ extension Recoverability {
         for item in backups + items.filter({ $0.kind == .database && !$0.survivesMachineLoss }) {
             table.add([
                 item.title, time.shortAgo(item.wholeAt),
-                item.needsDisk == true ? "with its disk" : answer(item.isRestorable), answer(item.survivesMachineLoss),
+                item.needsDisk == true ? "with its disk" : answer(item.isRestorable),
+                item.survivesMachineLoss && item.rehearsal == .untried
+                    ? "not rehearsed" : answer(item.survivesMachineLoss),
                 answer(item.survivesSiteLoss), item.spareHolders < 0 ? "–" : HumanText.number(item.spareHolders),
             ])
         }

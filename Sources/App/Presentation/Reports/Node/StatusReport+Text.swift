@@ -16,6 +16,7 @@ extension StatusReport {
             if let recoverability = owner.recoverability, !recoverability.backups.isEmpty {
                 parts.append(recoverability.table(time, isUnchecked: owner.isUnchecked == true))
             }
+            if let rehearsals = owner.rehearsals { parts.append(rehearsals.table(time)) }
             if let stores = owner.stores { parts.append(stores.table(time)) }
             if !owner.holders.isEmpty { parts.append(owner.holderTable(time)) }
             if let tokens = owner.repairTokens { parts.append(tokens.text(time)) }
@@ -89,6 +90,7 @@ extension OwnerStatus {
                 "\(time.relative(drill.finishedAt)): restored \(HumanText.count(drill.files, "file")), "
                     + "the first after \(first)")
         }
+        if let phraseCheckedAt { facts.add("phrase", "checked against the paper \(time.relative(phraseCheckedAt))") }
         if let databases {
             let sound = HumanText.count(databases.drilled - databases.lost.count, "database")
             facts.add("databases", "\(sound) restored and checked, last drill \(time.relative(databases.lastAt))")

@@ -142,7 +142,8 @@ package struct Discovery: Sendable {
 
     /// - Parameter span: nil leaves the node's alarm for this owner as it is.
     func request(_ head: RequestContext, missedAfter span: Duration?) -> [UInt8] {
-        OpenRequest(.announceRequest, context: head, body: span.map(OpenRequest.missed) ?? []).encoded
+        let span = context.settings.rehearsal == nil ? span : nil
+        return OpenRequest(.announceRequest, context: head, body: span.map(OpenRequest.missed) ?? []).encoded
     }
 
     private func listen(

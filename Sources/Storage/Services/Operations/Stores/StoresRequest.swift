@@ -45,6 +45,7 @@ package struct EjectStoreRequest: Operation {
             try await owner.catchUpStores(observer: OperationEvent.observer(emit))
         }
         context.stores.change(known.id) { $0.ejectedAt = context.time.uptime }
+        try await owner.awaitRehearsalEnd(of: known.id)
         await context.stores.lookAgain.value()
         try await context.stores.known.wait { $0.first { $0.id == known.id }?.attached == nil }
         guard let status = try await owner.storeStatuses()?.first(where: { $0.name == store }) else {
