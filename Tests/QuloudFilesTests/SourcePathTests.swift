@@ -108,6 +108,18 @@ import Testing
         #expect(source("/mnt/my nas2") == "/dev/sda1" && source("") == "/dev/sda1")
     }
 
+    @Test func theDatasetsOfAPoolShareIt() {
+        let text = """
+            20 1 8:1 / / rw - ext4 /dev/sda1 rw
+            31 20 0:40 / /tank rw - zfs tank rw
+            32 31 0:41 / /tank/photos rw - zfs tank/photos rw
+            """
+        let pools = ["/home", "/tank/backup", "/tank/photos"].map {
+            MountTable.mount(holding: Array($0.utf8), in: Array(text.utf8))?.zfsPool
+        }
+        #expect(pools == [nil, "tank", "tank"])
+    }
+
     @Test func aFileIsReadWholeOrRefused() async throws {
         try await TestFolder.with { folder in
             try folder.file(Array("list".utf8), [UInt8](repeating: 1, count: 100_000))

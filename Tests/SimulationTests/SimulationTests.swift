@@ -93,8 +93,8 @@ import Testing
     }
 
     /// Over a whole year: `scripts/simulate --quiet`.
-    @Test func ordinaryLifeRaisesNoAlarm() async throws {
-        let run = try await simulate("--quiet", isLongForm ? "30" : "5")
+    @Test(arguments: ["1", "2", "3"]) func ordinaryLifeRaisesNoAlarm(household: String) async throws {
+        let run = try await simulate("--quiet", isLongForm ? "30" : "5", household)
         #expect(run.exit == .code(0) && run.output.contains("no alarm"), "\(run.output)")
     }
 

@@ -1,0 +1,69 @@
+"""Status is green only with a recent backup on another disk, and stays so when a first friend joins."""
+
+import readme
+from disks import Disk
+from lifetime_machines import AgeingMachine, Clock, mount_scratch
+from own_stores import findings, stores
+from story import eventually, expect
+
+
+def story(internet):
+    clock, disk = Clock(internet.folder / "clock"), Disk(internet, "usb")
+    nas = AgeingMachine(internet.home(), "nas", clock, mount_scratch(internet.folder / "scratch", 200))
+    readme.fill_home(nas)
+    disk.plug(nas)
+    clock.advance(330)
+    nas.sudo("quloud init")
+    readme.start(nas)
+    nas.sudo("quloud stores add usb /mnt/usb")
+    nas.sudo(f"quloud sets add docs {readme.DOCUMENTS} --schedule daily")
+
+    def await_green():
+        eventually("status is green", lambda: nas.json("quloud snapshots") and nas.sudo("quloud status", None).status == 0)
+
+    def a_backup_from_the_future_says_nothing():
+        await_green()
+        nas.stop()
+        clock.advance(-330)
+        text = nas.sudo("quloud status", 3).says("is dated in the future").text
+        expect("in 329 d" not in text.partition("last complete")[2], f"no table has that date: {text}")
+        readme.start(nas)
+        # The scheduler's random delay of up to two minutes does not apply.
+        eventually("the schedule runs again", lambda: len(nas.json("quloud snapshots")) == 2)
+        await_green()
+
+    def months_without_a_backup_lead_the_status():
+        nas.sudo("quloud pause 300d")
+        clock.advance(160)
+        text = nas.sudo("quloud status", 3).output
+        expect(text.startswith("docs has not been backed up since") and "up to date" not in text, text)
+        nas.sudo("quloud resume")
+        await_green()
+        clock.advance(-160)
+        await_green()
+
+    def a_set_on_the_disk_of_its_store_is_not_protected():
+        nas.namespaces.shell("mkdir /mnt/usb/films; echo film >/mnt/usb/films/one")
+        nas.sudo("quloud sets add films /mnt/usb/films")
+        eventually("the change is noticed", lambda: stores(nas)["usb"]["sharesDisk"])
+        nas.sudo("quloud backup films", None)
+        nas.sudo("quloud status", 3).says("the only replica of films is in store usb")
+        nas.sudo("quloud forget " + " ".join(one["id"] for one in nas.json("quloud snapshots") if one["set"] == "films"))
+        nas.sudo("quloud sets remove films")
+        eventually("the disk is apart again", lambda: not stores(nas)["usb"]["sharesDisk"])
+        await_green()
+
+    def the_first_friend_raises_no_alarm():
+        nas.home.forward(4222, nas.address)
+        nas.sudo("quloud config set broker.listen=0.0.0.0:4222 broker.public_host=hub.example")
+        await_green()
+        readme.join(nas, "garden")
+        eventually("the friend has a replica", lambda: any(
+            holder["valid"] + holder["unproved"] for holder in nas.json("quloud status", None)[0]["owner"]["holders"]))
+        expect(findings(nas).get("chunks_below_quorum") == 1, "the missing replicas are a note")
+        nas.sudo("quloud status").says("owner.replicas 1")
+
+    yield a_backup_from_the_future_says_nothing
+    yield months_without_a_backup_lead_the_status
+    yield a_set_on_the_disk_of_its_store_is_not_protected
+    yield the_first_friend_raises_no_alarm
