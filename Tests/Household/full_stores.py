@@ -2,6 +2,7 @@
 
 import errno
 import os
+import shlex
 
 import peers
 import readme
@@ -155,7 +156,9 @@ def at_any_moment(internet):
 
 def full_friend(internet):
     hub = peers.found(internet)
-    friend, owner = peers.add_member(hub, "friend", 1), peers.add_member(hub, "owner", 1)
+    friend, owner = peers.add_member(hub, "friend", 1), new_machine(internet, "owner")
+    peers.join(hub, owner, 1)
+    readme.start(owner)
 
     def a_friend_with_a_full_disk_is_not_asked_for_quota():
         friend.sudo("quloud config set holder.reserve_free 1000TiB")
@@ -167,7 +170,21 @@ def full_friend(internet):
         friend.sudo("quloud config set holder.reserve_free 0")
         owner.sudo("quloud backup /srv/photos")
 
+    def a_full_friend_can_be_recovered_from_after_backups_to_a_disk():
+        Disk(internet, "usb", megabytes=120).plug(owner)
+        owner.sudo("quloud stores add usb /mnt/usb")
+        friend.sudo("quloud config set holder.reserve_free 1000TiB")
+        write(owner, "/srv/letters/file", MB)
+        owner.sudo("quloud backup /srv/letters", 3).says("only in own stores")
+        owner.stop()
+        new = new_machine(internet, "new")
+        code = shlex.quote(hub.json("quloud invite new --ticket")[0]["code"])
+        new.sudo(f"quloud join hub.example {code} --recover --words-file -", given=" ".join(owner.words))
+        readme.start(new)
+        expect_restores(new, "latest", "/srv/photos/file", owner)
+
     yield a_friend_with_a_full_disk_is_not_asked_for_quota
+    yield a_full_friend_can_be_recovered_from_after_backups_to_a_disk
 
 
 STORIES = {"full-stores": story, "full-at-any-moment": at_any_moment, "full-friend": full_friend}
