@@ -37,6 +37,13 @@ const accept = (_, { accepts: set }) => set !== undefined && button("This is int
 });
 
 /** @type {Remedy} */
+const prune = () => button("Free space", async () => {
+  const text = "This releases the data of forgotten snapshots and of unfinished backups, which then start over. "
+    + "Members free the space once the deletion lock has ended, or their administrator has lifted it.";
+  await ask("Prune what no snapshot needs?", h("p", {}, text), "Prune", () => start("prune", { dropsUnfinished: true }, "pruning has started"));
+});
+
+/** @type {Remedy} */
 const lastGood = (_, { snapshot }) => snapshot !== undefined && h("a.button", { href: address("restore", { snapshot }) }, "Restore files");
 
 /**
@@ -72,7 +79,8 @@ const REMEDIES = [
   ["source_skipped server_live", editSet, accept],
   ["holds_large", accept],
   ["chunks_lost snapshots_unlearnt leases_ended head_thin logs_stuck settings_unsaved", heal],
-  ["chunks_below_quorum not_restorable site_only redundancy_weak holder_full", heal, friends],
+  ["chunks_below_quorum not_restorable site_only redundancy_weak", heal, friends],
+  ["holder_full", heal, prune, friends],
   ["replicas_suspect replicas_unproved audit_failed", audit],
   ["drill_old drill_unfinished", drill],
   ["drill_failed", heal, drill],

@@ -15,6 +15,11 @@ extension Route {
             let report = try await call.perform(ForgetRequest(snapshots: try call.body(Snapshots.self).snapshots))
             return .outcome(report, "forgot \(HumanText.count(report.forgotten.count, "snapshot"))", report.shortfall)
         },
+        .post("prune", .password) { call in
+            struct Body: Decodable { let dropsUnfinished: Bool? }
+            let request = PruneRequest(dropsUnfinished: try call.body(Body.self).dropsUnfinished ?? false)
+            return try call.begin("Prune", request) { ($0.text, nil) }
+        },
         .get("forgotten") { try await $0.report(SnapshotsRequest(areForgotten: true)) },
         .post("undelete", .session) { call in
             struct Body: Decodable { let snapshot: String }
