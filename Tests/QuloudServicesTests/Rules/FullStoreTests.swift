@@ -189,6 +189,9 @@ import Testing
             }
             #expect(failure?.message.hasPrefix("forgot 1 snapshot on this machine") == true)
             #expect(try await small.context.storesWithNewestHead().isEmpty)
+            let alarms = try await small.home.alarms()
+            #expect(alarms.contains { $0.name == .ownStoreFull } && !alarms.contains { $0.severity == .loss })
+            #expect(try await Heal(small.context, tree: small.home.tree) { _ in }.run().unrecoverable.isEmpty)
             try await small.place.blobs.remove([filler])
             try await small.home.node().owner().catchUpStores { _ in }
             #expect(try await small.context.storesWithNewestHead() == [small.id])

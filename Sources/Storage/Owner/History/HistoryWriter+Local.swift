@@ -1,6 +1,20 @@
 import QuloudCore
 import QuloudCrypto
 
+extension OwnerContext {
+    /// The chunks of recent lists that only the catalog has. They wait for space, and are no lost data.
+    package func unsentHistory() async throws -> Set<ChunkID> {
+        var history = try await historyChunks()
+        // An earlier recovery phrase may have signed some of them.
+        for content in recentHeads.all.compactMap({ try? keys.content(of: $0) }) { history += content.list }
+        var unsent: Set<ChunkID> = []
+        for chunk in try await catalog.chunks(Set(history.map(\.id)).sorted()).values where !chunk.isThere {
+            if try await catalog.sealed(chunk.id) != nil { unsent.insert(chunk.id) }
+        }
+        return unsent
+    }
+}
+
 extension HistoryWriter {
     /// Changes the history although no destination has space for the new list. Its chunks stay in the catalog and count
     /// as missing, so destinations get them, and only then the head, as soon as they can.

@@ -69,7 +69,8 @@ package struct Heal: Sendable {
         while lost.count < count, let page = try await pages.next() {
             lost += page.filter { !$0.isThere }.map(\.id)
         }
-        return lost
+        let unsent = lost.isEmpty ? [] : try await context.unsentHistory()
+        return lost.filter { !unsent.contains($0) }
     }
 
     /// Copies a node's chunks to other holders if some of them could not be restored without it.

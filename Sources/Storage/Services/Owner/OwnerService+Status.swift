@@ -32,6 +32,10 @@ extension OwnerService {
         status.partialSnapshots = partial.isEmpty ? nil : partial.map(SnapshotReport.init)
         status.recoveredAt = try await context.lastRecovery()?.milliseconds
         status.isCheckingCatalog = context.releaseLock.isSuspended.value ? true : nil
+        if summary.chunksWithoutReplica > 0 {
+            let unsent = try await context.unsentHistory().count
+            status.chunksWithoutReplica = max(0, summary.chunksWithoutReplica - unsent)
+        }
         status.chunksInPieces = summary.chunksInPieces
         status.recoverability = try await recoverability(without: unreachable)
         status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()
