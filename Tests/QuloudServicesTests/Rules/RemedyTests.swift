@@ -256,6 +256,15 @@ import Testing
         .leasesEnded: Row(
             cause: { $0.time.pass($0.settings.lease + Home.day) },
             act: { _ = try await $0.node().owner().renewLeases() }),
+        .recoveryWaits: Row(
+            cause: { home in
+                home.settings.namesSources = true
+                home.restart()
+                try await home.backUp()
+                try await setOff(home, 1, true)
+                home.loseMachine()
+                try await home.perform(RecoverRequest())
+            }, commands: ["recover --without"]),
         .historyOld: Row(
             cause: { home in
                 try await home.backUp()
@@ -279,7 +288,7 @@ import Testing
         .keyUnobtainable, .keyReleased, .grantFull, .leasesEnding, .settingsUnsaved, .configurationChanged,
         .logsStuck, .ownerMissing, .versionIncompatible, .portUnmapped, .workerRevoked, .keysOld, .repairTokenEnds,
         .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck, .componentFailed, .stateDamaged,
-        .restartNeeded, .ownStoreDamaged, .auditFailed,
+        .restartNeeded, .ownStoreDamaged, .auditFailed, .chunksUnchecked,
     ]
 
     @Test func everyFindingHasARow() {
@@ -322,6 +331,7 @@ import Testing
         case "audit": try await home.perform(AuditRequest())
         case "repair": try await home.perform(HealRequest())
         case "recover": try await home.perform(RecoverRequest())
+        case "recover --without": try await home.perform(GiveUpSourcesRequest([argument]))
         case "resume": try await home.perform(PauseRequest(for: nil))
         case "friends lost": try await home.perform(DeclareLostRequest(argument))
         default: Issue.record("no way to run \(command)")

@@ -40,6 +40,7 @@ struct OwnerRole: Sendable {
             // What the configuration asks for now is what everything is measured by.
             if !configuration.owner.readOnly { try await catalog.setQuorum(to: configuration.owner.quorum) }
             let service = await makeService(keys, catalog)
+            service.sources.connect(to: environment)
             service.context.releaseLock.isSuspended.set(!isWhole)
             return OwnerRole(current: Latest(service), catalog: catalog, directory: directory)
         } catch {
@@ -108,6 +109,7 @@ extension OwnerSettings {
         checkpointInterval = owner.checkpointInterval
         oneFileSystem = owner.oneFileSystem
         readsOnly = owner.readOnly
+        namesSources = true
         coverWithin = configuration.audit.coverWithin
         dailyHour = DailyHour(configuration.node.dailyHour)
         retryAfter = configuration.audit.retryAfter

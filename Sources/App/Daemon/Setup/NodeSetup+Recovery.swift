@@ -61,7 +61,20 @@ extension NodeSetup {
     func rebuild(_ request: RecoverRequest, isMarked: Bool, logger: Logger, emit: @escaping Emit) async throws -> (
         RecoverReport, Estate
     ) {
-        let (report, estate) = try await rebuild(request, with: configuration, logger: logger, emit: emit)
+        var configuration = configuration
+        var (report, estate) = try await rebuild(request, with: configuration, logger: logger, emit: emit)
+        // A newer history may name further stores.
+        while case let more = await storesAtHand(report, estate, besides: configuration.stores + sources), !more.isEmpty
+        {
+            let text = "asking \(Wording.enumeration(more.map { "store \($0.name)" })) too"
+            emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+            configuration.stores = more.reduce(configuration.stores) { $0.including($1) }
+            var again = request
+            if report.first != nil { again.first = nil }
+            let first = report.first
+            (report, estate) = try await rebuild(again, with: configuration, logger: logger, emit: emit)
+            report.first = first ?? report.first
+        }
         let saved = try? PortableSettings(
             stored: estate.settings ?? [], paths: .current(environment: Environment.all()))
         if !isMarked, estate.settings != nil || estate.isComplete {
@@ -148,9 +161,11 @@ extension NodeSetup {
 
     /// - Parameters:
     ///   - isNewMachine: false where the same owner was here before, with its files and its configuration.
+    ///   - isContinued: an earlier recovery has set the machine up, and this one has added a source.
     ///   - becomesHost: the machine takes over the lost one's broker.
     func inherit(
-        _ estate: Estate, isNewMachine: Bool, becomesHost: Bool, _ report: inout RecoverReport, emit: Emit
+        _ estate: Estate, isNewMachine: Bool, isContinued: Bool, becomesHost: Bool, _ report: inout RecoverReport,
+        emit: Emit
     ) throws {
         guard !configuration.owner.readOnly else { return }
         var sets = configuration.backups
@@ -168,8 +183,13 @@ extension NodeSetup {
         }
         guard isNewMachine else { return }
         let scheduled = sets.filter { !$0.schedule.isEmpty }.map(\.name)
-        try RestoreHold(in: directory.state).hold(scheduled, after: estate.newestSnapshot)
-        report.settings?.heldSets = scheduled
+        let hold = RestoreHold(in: directory.state)
+        // Of the sets that were here before, those that have been restored stay released.
+        let released =
+            isContinued ? try Set(configuration.backups.map(\.name)).subtracting(hold.heldSets(among: [])) : []
+        let held = scheduled.filter { !released.contains($0) }
+        try hold.hold(held, after: estate.newestSnapshot)
+        report.settings?.heldSets = held
         try AtomicFile.write([], to: Array(directory.rebookingMark.utf8), permissions: 0o600, replacing: true)
         let grants = Grants(in: directory.state)
         for (node, bytes) in estate.grants where grants.all[node] == nil {

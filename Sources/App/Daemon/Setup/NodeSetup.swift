@@ -137,7 +137,9 @@ struct NodeSetup: Sendable {
         let founding = try oldWords.map { try TypedWords.root($0) } ?? root
         try directory.create()
         try await RootKeys(directory).settle(logger.noting)
-        let aside = try begin(root)
+        let isContinued = try await continuesRecovery(request)
+        if isContinued { try require(root, of: OwnerKeyFile(path: directory.ownerKey)) }
+        let aside = isContinued ? nil : try begin(root)
         let madeNode = !directory.hasNode
         let madeFabric = access(directory.fabricKey, F_OK) != 0
         // Its list of friends was lost with the machine that ran their broker. They bring it back.
@@ -165,7 +167,9 @@ struct NodeSetup: Sendable {
             // Without it, the node could not reach the copies that it has just found.
             let strangers = overriding.filter { $0.key == "strangers.store" }
             if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
-            try inherit(estate, isNewMachine: aside == nil, becomesHost: gathersFriends, &report, emit: emit)
+            try inherit(
+                estate, isNewMachine: aside == nil, isContinued: isContinued, becomesHost: gathersFriends, &report,
+                emit: emit)
             if isPseudonym { try keepPseudonymous() }
             try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
@@ -181,12 +185,14 @@ struct NodeSetup: Sendable {
             }
             return report
         } catch {
-            removeOwner()
+            if !isContinued { removeOwner() }
             // A friend may have admitted this node's id already.
             if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
             if madeNode { unlink(directory.peers) }
             if madeFabric { unlink(directory.fabricKey) }
-            for source in sources where aside == nil { StoreChoice.forgetCredentials(of: source, in: configuration) }
+            for source in sources where aside == nil && !isContinued {
+                StoreChoice.forgetCredentials(of: source, in: configuration)
+            }
             if gathersFriends { try? directory.state.forgetHosting() }
             try aside?.putBack()
             unlink(directory.recoveryMark)

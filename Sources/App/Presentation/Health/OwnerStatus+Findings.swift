@@ -4,7 +4,8 @@ import QuloudServices
 
 extension OwnerStatus {
     func findings(_ time: TimeText, isBrokerAway: Bool = false) -> [Finding] {
-        var findings = obstacles(time)
+        var findings = (awaitedSources ?? []).map(\.finding) + [unchecked?.finding].compactMap(\.self)
+        findings += obstacles(time)
         findings += (stores ?? []).flatMap {
             $0.findings(time, hasBackups: snapshots > 0, isSoleReplicaOf: exposed(by: $0))
         }

@@ -92,8 +92,8 @@ extension Recoverability.Item {
     var title: String { SafeText.line(kind == .set || kind == .folders ? name : "\(kind.rawValue) \(name)") }
 
     fileprivate func unrestorable(_ outage: Outage) -> Finding? {
-        // A failed rehearsal has a finding of its own.
-        guard !survivesMachineLoss, rehearsal != .failed else { return nil }
+        // A failed rehearsal has a finding of its own, and so has unchecked data.
+        guard !survivesMachineLoss, rehearsal != .failed, isUnchecked != true else { return nil }
         let list = "`quloud status --if-lost this-machine` lists the affected files"
         guard lostBytes == 0 else {
             // Lost chunks have a finding of their own until the owner accepts the loss. The newest backup stays broken.

@@ -157,6 +157,8 @@ extension NodeEvent {
         case .restoreFinished: .init(.info, "A restore finished.", [.snapshotID, .files, .bytes, .problems, .seconds])
         case .holderSlow: .init(.warning, "A read waits for a holder that is slow or frozen.", [])
         case .restoreOutdated: .init(.warning, "A newer snapshot than the restored one may exist.", [.subject])
+        case .sourceHeard: .init(.info, "A disk, bucket or member that a recovery awaited has answered.", [.subject])
+        case .sourceGivenUp: .init(.info, "A recovery was told to go on without one of its sources.", [.subject])
         case .recoveryGap: .init(.warning, "Part of the history could not be recovered.", [.subject])
         case .snapshotsForgotten: .init(.info, "Snapshots were forgotten.", [.snapshots])
         case .snapshotsResealed:

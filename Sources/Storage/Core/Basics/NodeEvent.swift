@@ -88,6 +88,8 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case restoreOutdated = "restore.outdated"
     case holderSlow = "holder.slow"
     case recoveryGap = "recovery.gap"
+    case sourceHeard = "recovery.source_heard"
+    case sourceGivenUp = "recovery.source_given_up"
     case historyForked = "history.forked"
     case witnessDoubtful = "witness.doubtful"
     case snapshotsForgotten = "snapshots.forgotten"

@@ -54,6 +54,8 @@ package struct OwnerSettings: Sendable {
     package var readsOnly = false
     /// This work only tries a recovery, and changes nothing at any destination; nil otherwise.
     package var rehearsal: RehearsalForm?
+    /// Catalog heads name the stores and members that have the backups; see `NamedSources`.
+    package var namesSources = false
     /// Manifests are taken from the catalog where it has them, and not from holders.
     package var usesKeptChunks = true
     /// Identifies this machine, as in `StoreState.bucketMachine`.

@@ -9,6 +9,7 @@ actor ChunkLearner {
     private var count = 0
     private var missing = 0
     private var replicas = 0
+    private(set) var spread = ReplicaSpread()
     private let holders: Set<NodeID>
 
     private let neighbours: NeighbourSearch
@@ -125,6 +126,8 @@ actor ChunkLearner {
         accepted = batch.flatMap { chunk in
             var own = chunk.held.flatMap { copies.removeValue(forKey: $0.id) ?? [] }
             if chunk.liesInPieces { chunk.keepOneEach(&own) }
+            if chunk.liesInPieces { spread.add(pieces: own.count, of: chunk.held.count) }
+            if !chunk.liesInPieces { spread.add(replicas: own.count) }
             return own
         }
         let (own, readable) = try await inStores(batch)

@@ -31,7 +31,8 @@ struct CustodyWriter: Sendable {
             return Draft(addition: addition, part: CustodyPart(log: book.log, tail: last))
         }
         let proposals = try await context.catalog.proposals(limit: Self.proposalsMax)
-        let facts = try await newEpochs() + own
+        let sources = try await NamedSources(context).fact(for: book.log)
+        let facts = try await newEpochs() + [sources].compactMap(\.self) + own
         let entries = try await linked(Self.distinct(proposals.map(\.entry)) + facts.map { CustodyEntry($0, at: now) })
         guard !entries.isEmpty else { return Draft(addition: nil, part: CustodyPart(log: book.log, tail: last)) }
 

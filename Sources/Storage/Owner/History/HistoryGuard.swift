@@ -7,6 +7,10 @@ package enum HistoryError: Error, Sendable, Equatable {
     case forked(at: UInt64)
     /// The newest head has the highest number that there is.
     case ended(at: UInt64)
+    /// A recovery has not heard from these sources, which may have a newer head.
+    case awaiting([RecoverySource])
+
+    package var isAwaiting: Bool { if case .awaiting = self { true } else { false } }
 
     /// - Parameters:
     ///   - found: a head of this owner that its history does not contain.
@@ -44,6 +48,7 @@ package actor HistoryGuard {
     /// May be repeated: then those are asked that have become holders, or come back, since.
     /// - Throws: `HistoryError`, `CatalogError`.
     package func check() async throws {
+        try await context.requireAllSources()
         let known = try await context.holdingNodes()
         if acknowledged == nil { acknowledged = try await context.catalog.acknowledgedHeads() }
         do {
@@ -115,6 +120,13 @@ extension HistoryError: ExplainedError {
             Failure(
                 .history, "cannot add to this history: catalog head \(head) has the highest possible number",
                 hint: "for new backups, run `quloud init` with a new data directory; restores still work")
+        case .awaiting(let sources):
+            Failure(
+                .history,
+                "the recovery has not heard from \(Wording.enumeration(sources.map(\.title))), which may have newer "
+                    + "backups; until then this node can restore, but not change its backups",
+                hint: "`quloud status` says how to reach \(sources.count == 1 ? "it" : "them"); if that is impossible, "
+                    + "run `quloud recover\(sources.map { " --without \(Wording.argument($0.name))" }.joined())`")
         }
     }
 

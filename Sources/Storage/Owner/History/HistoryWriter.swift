@@ -157,6 +157,7 @@ package struct HistoryWriter: Sendable {
 
     /// `nil` when somebody else wrote history since the draft was begun.
     func sign(_ draft: Draft) async throws -> Written? {
+        try await context.requireAllSources()
         // A new manifest may lead to chunks that a full store has dropped. Its next catch-up counts them again.
         for store in context.stores.all where store.record.hasDroppedChunks && !draft.adding.isEmpty {
             try await context.note(about: store.id) { $0.outOfReach = 0 }

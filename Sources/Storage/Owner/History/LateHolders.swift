@@ -5,6 +5,8 @@ struct LateHolders: Sendable {
     let connected: Set<NodeID>
     /// Connected, and did not say which head they keep.
     let unanswered: Set<NodeID>
+    /// Those that did say it.
+    let heard: Set<NodeID>
     /// The newest of their heads that the recovered history lacks.
     let unknownHead: HeadMark?
 
@@ -19,6 +21,7 @@ struct LateHolders: Sendable {
         let expected = connected.union(holding)
         _ = try await context.destinations.awaiting(connected) { try await survey.ask(expected) }
         unanswered = survey.missing(of: connected)
+        heard = Set(survey.kept.keys)
         let history = Set(try await context.catalog.history())
         unknownHead = survey.found.map(\.record.mark).first { !history.contains($0) }
     }

@@ -16,6 +16,9 @@ package struct RecoverResult: Sendable {
     package var unanswered: Set<NodeID> = []
     /// Members that hold chunks for others, and were not connected.
     package var offline: Set<NodeID> = []
+    /// The ids of the sources whose catalog heads the recovered history covers.
+    package var heard: Set<NodeID> = []
+    package var spread = ReplicaSpread()
 }
 
 /// Rebuilds a catalog from nothing but the owner's keys and a fabric: finds the newest valid head, checks its chain, reads
@@ -58,6 +61,7 @@ package struct Recover: Sendable {
             let late = try await LateHolders(context, members: members, besides: here)
             result.unanswered.formUnion(givenUp.union(late.unanswered))
             result.offline = members.subtracting(here).subtracting(late.connected)
+            result.heard = context.sources(among: result.heard.union(late.heard))
             guard let head = late.unknownHead else { return result }
             guard attempts < Self.attemptsMax else { throw HistoryError(found: head, known: result.headSequence) }
             let text = "found on a holder that came online late; recovering again, since it may list newer snapshots"
@@ -90,7 +94,7 @@ package struct Recover: Sendable {
 
     private func run(among here: Set<NodeID>) async throws -> RecoverResult {
         if let note = context.clock.warning("the recovery") { observer(.note(note)) }
-        let (heads, earlier, unheard) = try await heads(expecting: here)
+        let (heads, earlier, heard) = try await heads(expecting: here)
         guard let highest = heads.first ?? earlier.first else { throw RecoverError.noHead }
         // Whoever stole these words could have said so, too.
         if !withForgotten, heads.contains(where: { successor(to: $0.head) != nil }) { throw RecoverError.replaced }
@@ -113,7 +117,9 @@ package struct Recover: Sendable {
         }
         let known = Set(heads.map(\.record.mark) + branches.flatMap(\.list.history) + previous(of: heads))
         var result = try await rebuild(branches, without: unread, after: newest, known: known, learner: learner)
-        for store in unheard where !store.isAway {
+        result.heard = heard
+        result.spread = await learner.spread
+        for store in context.stores.all where !heard.contains(store.id) && !store.isAway {
             observer(.note(Note(.recoveryGap, subject: "store \(store.store.name)", store.silence)))
             result.unanswered.insert(store.id)
         }
@@ -125,7 +131,7 @@ package struct Recover: Sendable {
     /// for: one node must not hide what an honest one keeps. So is the head that this machine signed itself, if it did.
     private func heads(
         expecting here: Set<NodeID>
-    ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found], unheard: [KnownStore]) {
+    ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found], heard: Set<NodeID>) {
         let survey = HeadSurvey(context, wantsEarlier: withForgotten)
         try await survey.askStores(withSources: true)
         try await survey.askAll(expecting: here, others: context.settings.placement.discovery * 2)
@@ -140,7 +146,7 @@ package struct Recover: Sendable {
         {
             heads.append(HeadSurvey.Found(head: head, record: own, nodes: []))
         }
-        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier, unheard)
+        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier, Set(survey.kept.keys))
     }
 
     /// One store has no other holder beside it that could have an older list.
@@ -181,6 +187,11 @@ package struct Recover: Sendable {
                 named.formUnion(list.history)
                 branches.append((found, list))
             } catch let error as ChunkUnavailable {
+                if let list = try await listInCatalog(of: found) {
+                    named.formUnion(list.history)
+                    branches.append((found, list))
+                    continue
+                }
                 if !own.contains(found.record.mark) { unread.append(found) }
                 let advice = error.hint.map { "; \($0)" } ?? ""
                 warn(found, "no holder returned the snapshot list: \(error.failure.message)\(advice)")
@@ -198,6 +209,18 @@ package struct Recover: Sendable {
                     + "snapshots of both branches")
         }
         return (branches, unread, malformed)
+    }
+
+    /// A recovery that awaits sources has the list of its head already, whether or not the source of that is still here.
+    private func listInCatalog(of found: HeadSurvey.Found) async throws -> SnapshotList? {
+        let catalog = context.catalog
+        guard try await catalog.head() == found.record, try await !catalog.awaitedSources().isEmpty else { return nil }
+        let log = try await catalog.custody().log
+        let tail = try await catalog.leaves(from: log.tail, limit: CustodyLeaves.count).map(\.bytes)
+        return SnapshotList(
+            snapshots: try await catalog.allSnapshots(),
+            history: try await catalog.history().filter { $0 != found.record.mark }, ring: [],
+            custody: CustodyPart(log: log, tail: tail))
     }
 
     /// The head right below one whose list cannot be read is no branch.
@@ -265,6 +288,12 @@ package struct Recover: Sendable {
 
     /// The log goes on as the newest branch has it. What only others say, and what was yet to be said here, is proposed again.
     private func custody(of branches: [CustodyPart]) async throws -> CustodyAddition? {
+        // Reading the same log again could fail where it has succeeded before.
+        if branches.count == 1, try await !context.catalog.awaitedSources().isEmpty,
+            try await context.catalog.custody().log == branches[0].log
+        {
+            return nil
+        }
         let (lacking, same) = (try await lacking(in: branches), try await knownEntries(of: branches.first))
         let own = try await context.catalog.proposals(limit: .max)
         let waiting = (lacking + own.map(\.entry)).compactMap(\.carriedOver)

@@ -85,6 +85,8 @@ extension Finding {
         case drillDiffers = "drill_differs"
         case holderStoreFailed = "holder_store_failed"
         case recoveryNeedsMachine = "recovery_needs_machine"
+        case recoveryWaits = "recovery_waits"
+        case chunksUnchecked = "chunks_unchecked"
         case notChecked = "not_checked"
         case componentFailed = "component_failed"
         case stateDamaged = "state_damaged"
@@ -133,6 +135,10 @@ extension Finding.Name {
         case .rehearsalOld: ("recovery", "The last rehearsal of a recovery passed more than 120 days ago.")
         case .auditFailed: ("audit", "An audit ended with an error before it had a result.")
         case .headThin: ("recovery", "Too few holders have the catalog head, which a recovery starts from.")
+        case .recoveryWaits:
+            ("recovery", "Backups are on hold until a recovery has heard from a disk, a bucket or a member.")
+        case .chunksUnchecked:
+            ("chunks", "A recovery has not found some chunks, and has not searched every source yet.")
         case .historyOld: ("history", "This machine does not have the newest snapshot list.")
         case .historyForked:
             ("history", "Another machine uses this recovery phrase, or this machine has lost part of its history.")

@@ -45,6 +45,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var needsDisk: Bool?
         /// "passed" if a destination that has it passed a rehearsal, "failed" if all of those failed, else "untried".
         package var rehearsal: RehearsalVerdict?
+        /// A recovery has not found all of it, and has not searched every source yet; nil otherwise.
+        package var isUnchecked: Bool?
         /// The stores on the disk of its own files, if it has no other replica; nil otherwise.
         package var onlyOnSourceDisk: [String]?
     }

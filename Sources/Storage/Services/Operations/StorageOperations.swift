@@ -10,7 +10,7 @@ package enum StorageOperations {
         FindRequest.self, CompareRequest.self, LookRequest.self,
         FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
         RetrievalFaultsRequest.self, NoteRestoresRequest.self, UndoableRestoreRequest.self, RestoreChangesRequest.self,
-        FolderSizesRequest.self,
+        FolderSizesRequest.self, GiveUpSourcesRequest.self,
         // Audit
         AuditRequest.self, HealRequest.self, DrillRequest.self, IfLostRequest.self, ProofAgesRequest.self,
         WriteCardRequest.self, CardAuditRequest.self, RehearsalRequest.self,

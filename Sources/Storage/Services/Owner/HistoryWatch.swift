@@ -15,7 +15,7 @@ package final class HistoryWatch: Sendable {
             let value = try await work()
             last.withLock { $0 = nil }
             return value
-        } catch let error as HistoryError {
+        } catch let error as HistoryError where !error.isAwaiting {
             last.withLock { $0 = error }
             throw error
         }

@@ -71,9 +71,21 @@ package actor OwnerSchedule {
         }
         await withTaskGroup(of: Void.self) { group in
             group.addTask { await self.keepAlive() }
+            group.addTask { await self.hearSources() }
             group.addTask { await self.owner.runInterruptedCommands() }
             group.addTask { await self.workWhileFree() }
             group.addTask { await self.owner.background.extendPauses(to: self.operations) }
+        }
+    }
+
+    /// Ends once a recovery has heard from all of its sources.
+    private func hearSources() async {
+        var rule = RetryRule()
+        while !Task.isCancelled, (try? await owner.awaitsSources()) != false {
+            await attempt("hearing of sources", "the recovery from a further source", &rule) {
+                try await self.owner.hearSources(observer: self.observer)
+            }
+            try? await context.time.sleep(for: rule.pause(usual: Self.tick))
         }
     }
 
@@ -207,6 +219,8 @@ package actor OwnerSchedule {
         do {
             try await work()
             rule.succeeded()
+        } catch let error as HistoryError where error.isAwaiting {
+            // Status has a finding for each source, and the work is tried again at its usual time.
         } catch {
             let text = owner.explain(error).message
             guard !Task.isCancelled, rule.failed(text, at: context.time.uptime) else { return }
@@ -258,7 +272,7 @@ package actor OwnerSchedule {
     private func dueSet(besides started: Set<String>) async throws -> BackupSet? {
         try Task.checkCancellation()
         let sets = owner.sets
-        guard !sets.all.isEmpty, !context.hasNowhereToStore else { return nil }
+        guard !sets.all.isEmpty, !context.hasNowhereToStore, try await !owner.awaitsSources() else { return nil }
         let snapshots = try await context.catalog.snapshots()
         let held = try heldSets(snapshots).union(started)
         let now = context.time.now
@@ -296,6 +310,8 @@ package actor OwnerSchedule {
             try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
             uniquingKeysWith: { $1 })
         let unfinished = try await owner.failedChecks().filter { $0.check == .drill }.map(\.set)
+        // Files that are on a source which a recovery has not searched would count as lost.
+        guard try await context.unsearchedSources().isEmpty else { return }
         var failure: (any Error)?
         for snapshot in try await owner.newestOfEachSet() {
             if let at = last[snapshot.notes.set].flatMap(\.self), !unfinished.contains(snapshot.notes.set),
@@ -356,7 +372,7 @@ package actor OwnerSchedule {
 
     /// Heals when something is below its quorum: at once when holders came or went, else every ten minutes.
     private func heal() async throws {
-        guard plan.heals, !context.settings.isAlone else { return }
+        guard plan.heals, !context.settings.isAlone, try await !owner.awaitsSources() else { return }
         try await owner.raiseRedundancy(isRoutine: true)
         let isBelow = try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty
         let isLogLearnt = try await context.catalog.custody().isLearnt

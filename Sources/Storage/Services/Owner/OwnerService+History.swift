@@ -39,24 +39,6 @@ extension OwnerService {
         }
     }
 
-    /// Makes the catalog anew from what holders keep.
-    /// - Parameters: see `Recover`.
-    package func recover(
-        withoutList: Bool = false, withForgotten: Bool = false, members: @escaping @Sendable () -> Set<NodeID> = { [] },
-        observer: @escaping Observer,
-        early: @escaping @Sendable ([Snapshot]) async throws -> Void = { _ in }
-    ) async throws -> RecoverResult {
-        try await taking(.alone, observer) { observer in
-            let recovery = Recover(
-                context, observer: observer, withoutList: withoutList, withForgotten: withForgotten, members: members,
-                early: early)
-            let result = try await history.watching { try await recovery.run() }
-            try await context.noteRecovery()
-            try await raiseRedundancy(afterLearning: context.catalog.allSnapshots())
-            return result
-        }
-    }
-
     /// Learns what another machine has backed up since.
     package func follow(observer: @escaping Observer) async throws {
         do { try await compareHistory() } catch is HistoryError { _ = try await recover(observer: observer) }

@@ -33,7 +33,11 @@ extension OwnerService {
             try await takingTurns(.healing, observer) { observer, turn in
                 try await history.watching {
                     try await raiseRedundancy(isRoutine: isRoutine)
-                    let result = try await Heal(context, tree: tree, turn: turn, observer: observer).run()
+                    var result = try await Heal(context, tree: tree, turn: turn, observer: observer).run()
+                    if try await !context.unsearchedSources().isEmpty {
+                        result.stillBelow += result.unrecoverable.count
+                        result.unrecoverable = []
+                    }
                     // Where there is nothing to do nothing was compared, and what is known of the history stands.
                     if result.chunks == 0 { try await HistoryGuard(context).check() }
                     return result

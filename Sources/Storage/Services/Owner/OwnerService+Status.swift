@@ -48,6 +48,8 @@ extension OwnerService {
         status.work = board.work
         status.stores = try await storeStatuses()
         if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }
+        status.awaitedSources = try await awaitedSources()
+        status.doubtLosses(unsearched: try await context.unsearchedSources())
         status.witnessing = try await witnessing()
         status.fullHolders = try await fullHolders()
         status.logProblem = try await custodyProblem()

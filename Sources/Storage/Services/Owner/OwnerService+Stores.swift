@@ -6,7 +6,7 @@ import QuloudRuntime
 extension OwnerService {
     /// Gives the attached stores what they lack, then the head, and then lets them release what was pruned.
     package func catchUpStores(observer: @escaping Observer) async throws {
-        guard !context.stores.writable.isEmpty else { return }
+        guard !context.stores.writable.isEmpty, try await !awaitsSources() else { return }
         try await fillStores(observer)
         try await relieveFullStores(observer)
     }

@@ -25,6 +25,7 @@ package struct OwnerService: Sendable {
     let turnstile = Turnstile()
     let stop = BackupStop()
     package let history = HistoryWatch()
+    package let sources = SourceWatch()
     /// The state of the catalog when space was last sought for a store that cannot catch up.
     let freeingAttempts = Latest<[NodeID: FreeingAttempt]>([:])
     let witnesses = WitnessWatch()
@@ -112,6 +113,11 @@ package struct OwnerService: Sendable {
         _ body: @Sendable (@escaping Observer, Turn) async throws -> Value
     ) async throws -> Value {
         if work != .alone { try requireRight() }
+        if work != .alone, work != .audit {
+            // A command without a daemon may be the first to see a source that a recovery awaits.
+            try await hearSources(observer: observer)
+            try await context.requireAllSources()
+        }
         @Sendable func waiting(for other: OwnerWork) {
             observer(.note(Note(.workWaits, "waiting for \(other.description) to finish")))
         }

@@ -120,6 +120,10 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var drillWithinSeconds: Double?
     /// When this machine last recovered its catalog; nil if it never did.
     package var recoveredAt: Int64?
+    /// The sources that the recovery has not heard from; nil if there are none. Backups are on hold until then.
+    package var awaitedSources: [AwaitedSource]?
+    /// Data that the recovery has not found yet, and that does not count as lost; nil if there is none.
+    package var unchecked: UncheckedData?
     /// Why background work is paused; nil if it is not.
     package var hold: BackgroundHold?
     package var witnessing: Witnessing = .init()

@@ -62,18 +62,23 @@ struct RecoverCommand: Command {
         options: [
             Option("words-file", value: "FILE"), Option("broker", value: "ADDRESS"), Option("data-dir", value: "DIR"),
             Option("listen", value: "ADDRESS"), Option("replicas", value: "N", alias: "quorum"), Option("without-list"),
-            Option("with-forgotten"), Option("strangers"),
+            Option("with-forgotten"), Option("strangers"), Option("without", value: "NAME", isRepeatable: true),
             Option("read-only"), Option("wait", value: "DURATION"), Option("first", value: "PATH", isRaw: true),
             Option("to", value: "DIR", isRaw: true), Option("old-words-file", value: "FILE"),
             Option("from", value: "PLACE", isRepeatable: true),
         ] + BrokerLogin.options + StoreOptions.source,
         help: """
             Usage: quloud recover [options]
+                   quloud recover --without NAME
 
             Rebuilds your keys and catalog from an own store or your holders, and writes your backup sets,
             notifications and other settings back to the configuration. You can then list and restore
             snapshots as before. The data directory must be empty, or contain an older catalog of the same
             owner, which is moved aside.
+
+            Start with any disk, bucket or network. The recovery asks the lost machine's other sources, or
+            names them. Until each has answered or you have given it up, the node restores, but does not
+            back up, prune or change keys. The running node takes newer backups from a source that appears.
 
             If the lost machine had joined its network with an invite, use
             `quloud join ADDRESS CODE --recover` instead; if with a link, `quloud join LINK --recover`.
@@ -101,6 +106,8 @@ struct RecoverCommand: Command {
               --read-only         set up a second machine that can browse and restore, but never backs up;
                                   its daemon follows the other machine's new backups
               --strangers         also ask the strangers of an open network, in case only they have the catalog
+              --without NAME      after a recovery, stop waiting for this disk, bucket or member; "network"
+                                  means all members. Needs no phrase. Can be repeated
               --without-list      continue even if the newest snapshot list is permanently lost. Uses the
                                   newest readable list and abandons all later snapshots
               --with-forgotten    also recover snapshots that were forgotten or rewritten in the last few
@@ -110,6 +117,7 @@ struct RecoverCommand: Command {
             Examples:
               quloud recover --from /mnt/usb
               quloud recover --from s3://backups/nas --endpoint https://s3.example --credentials key.txt
+              quloud recover --without usb2
               quloud recover --listen 0.0.0.0:4222
               quloud recover --broker tls://nas.example:4222 --user quloud --password-file broker.password
               quloud recover --from garden.example
@@ -118,6 +126,7 @@ struct RecoverCommand: Command {
               pass show backup-words | quloud recover --words-file -
             """
     ) { arguments throws(UsageError) in
+        if arguments.flag("without") { return try Self.givingUp(arguments) }
         if (arguments.values("from") + arguments.values("broker")).contains(where: { OpenLink.isMeant(by: $0.text) }) {
             throw UsageError("this is the link of an open network", hint: "run `quloud join LINK --recover`")
         }
@@ -200,6 +209,7 @@ extension RecoverCommand {
             ) { reporter.show($0) }
         }
         session.output.result(report, text: report.text(.current))
+        if let thinness = report.thinness { session.output.warning(thinness) }
         let flag = session.flag(for: node.file)
         session.output.note(
             "run `quloud snapshots\(flag)` to list your snapshots, "
@@ -225,6 +235,15 @@ extension RecoverCommand {
 }
 
 extension RecoverCommand {
+    fileprivate static func givingUp(_ arguments: Arguments) throws(UsageError) -> any Command {
+        if let other = definition.options.first(where: { $0.name != "without" && arguments.flag($0.name) }) {
+            throw UsageError(
+                "--without cannot be combined with --\(other.name)",
+                hint: "recover first, and then run `quloud recover --without NAME`")
+        }
+        return OperationCommand(GiveUpSourcesRequest(arguments.values("without").map(\.text)), result: { $0.text })
+    }
+
     /// Also takes the `HOST:PORT` that `quloud invite` prints.
     fileprivate static func broker(in arguments: Arguments) throws(UsageError) -> String? {
         if let address = arguments.value("broker").flatMap({ HostAndPort($0, allowingPortZero: false) }) {

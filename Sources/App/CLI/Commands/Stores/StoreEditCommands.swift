@@ -155,6 +155,11 @@ struct RemoveStoreCommand: Command {
                 "store \(name) has the only replica of \(Wording.bytes(sole)) of older snapshots; nothing was changed",
                 hint: "plug it in together with another store and run `quloud repair`, or add --force")
         }
+        do { _ = try await session.perform(GiveUpSourcesRequest([store.id])) } catch let failure as Failure
+            where failure.kind == .notFound
+        {
+            // No recovery knows of it.
+        }
         try await session.removeStore(name)
         StoreChoice.forgetCredentials(of: store, in: configuration)
         let text = "removed store \(name), and left its data in \(SafeText.line(store.place))"

@@ -12,6 +12,11 @@ extension Recoverability {
             value.map { $0 ? (isUnchecked ? "not checked yet" : "yes") : "NO" } ?? "no label"
         }
         for item in backups + items.filter({ $0.kind == .database && !$0.survivesMachineLoss }) {
+            guard item.isUnchecked != true else {
+                table.add(
+                    [item.title, time.relative(item.wholeAt)] + Array(repeating: "not checked", count: 3) + ["–"])
+                continue
+            }
             table.add([
                 item.title, time.shortAgo(item.wholeAt),
                 item.needsDisk == true ? "with its disk" : answer(item.isRestorable),

@@ -73,6 +73,8 @@ extension CustodyEntryReport {
             "the stranger with the id or seat \(shortID(String(about.dropFirst(ExtensionRecord.expelled.count)))) was expelled"
         case .extended where about == ExtensionRecord.network:
             "this machine's role in its network was saved for recovery"
+        case .extended where about == ExtensionRecord.sources:
+            "the disks, buckets and members that have the backups were listed for recovery"
         case .extended: "an entry from a newer version of quloud: \(about)"
         case nil: kind
         }

@@ -7,10 +7,7 @@ extension RecoverReport {
             + "recovered catalog head \(headSequence): \(HumanText.count(snapshots, "snapshot")), "
             + "\(HumanText.count(chunks, "chunk")), \(HumanText.count(replicas, "replica")) in "
             + HumanText.duration(Duration(reported: seconds))
-            + (newestSnapshotAt.map {
-                "\nthe newest snapshot is from \(time.date($0)); if you made a later one, start the holders that are "
-                    + "off and run `quloud recover` before you back up"
-            } ?? "")
+            + (newestSnapshotAt.map { "\nthe newest snapshot is from \(time.date($0))" } ?? "")
             + (offline.map {
                 "\nnot heard from: \(SafeText.line(Wording.enumeration($0))); replicas there count once they are online"
             } ?? "")
@@ -18,6 +15,15 @@ extension RecoverReport {
                 "\nholders will keep the data until at least \(time.date($0)); the running node renews the leases"
             } ?? "")
             + (settings.map { "\n" + $0.text(holdEnds: "you restore with `--to /` or back up by hand") } ?? "")
+            + (awaited.map { "\n" + $0.text } ?? "")
+    }
+
+    /// Says that the recovery found fewer replicas than there should be; nil if it did not.
+    package var thinness: String? {
+        missingReplicas.map {
+            "found \(HumanText.count($0, "replica")) fewer than the lost machine's settings asked for; "
+                + "the running node looks for them again, and replaces those that it does not find"
+        }
     }
 
     /// The same without commands, for the setup wizard.
@@ -70,6 +76,13 @@ extension RecoverReport {
                 hint: "if you have another store or holders, recover from those before you back up again")
         }
         guard missingChunks > 0 else { return nil }
+        if let awaited {
+            return Failure(
+                .partly,
+                "\(HumanText.count(missingChunks, "chunk is", "chunks are")) not checked yet, and may be on "
+                    + Wording.enumeration(awaited.map(\.title)),
+                hint: "`quloud status` says how to reach each source, and shows what can be restored")
+        }
         if settings?.stores?.isEmpty == false {
             return Failure(
                 .partly,

@@ -10,9 +10,11 @@ package enum ExtensionRecord {
     package static let expelled = "strangers/expelled/"
     /// The whole name. Its content is a `NetworkRole`.
     package static let network = "network/role"
+    /// The whole name. Its content lists the stores and members that have the backups.
+    package static let sources = "recovery/sources"
 
     package static func isKnown(_ name: String) -> Bool {
-        [jobPolicy, worker, repairToken, expelled, network].contains { name.utf8.starts(with: $0.utf8) }
+        [jobPolicy, worker, repairToken, expelled, network, sources].contains { name.utf8.starts(with: $0.utf8) }
     }
 }
 

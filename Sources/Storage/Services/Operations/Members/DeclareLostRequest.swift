@@ -14,14 +14,20 @@ package struct DeclareLostRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> DeclareLostReport {
         let owner = try node.owner()
         try owner.requireRight()
-        let named = try await node.holders(called: holder)
+        // After a recovery, a member that has not answered yet is known by nothing else.
+        let awaited = try await owner.context.catalog.awaitedSources()
+        let unheard = Set(awaited.filter { $0.kind == .member && $0.isCalled(holder) }.map(\.id))
+        let named = unheard.isEmpty ? try await node.holders(called: holder) : unheard
         let gone = named.subtracting(try await owner.lookAround().present)
         guard !gone.isEmpty, !gone.contains(node.node) else {
             throw Failure(
                 .usage, "cannot declare \(holder) lost: it is online",
                 hint: "run `quloud audit` to check whether it still has your data")
         }
-        return DeclareLostReport(name: holder, copies: try await owner.giveUp(gone))
+        try await owner.giveUpSources { gone.contains($0.id) }
+        let known = try await owner.context.catalog.nodes().map(\.id)
+        let copies = try await owner.giveUp(unheard.isEmpty ? gone : gone.intersection(known))
+        return DeclareLostReport(name: holder, copies: copies)
     }
 }
 

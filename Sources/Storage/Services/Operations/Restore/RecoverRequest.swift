@@ -59,6 +59,9 @@ package struct RecoverRequest: Operation {
                 }
                 if !damaged.isEmpty { report.damagedStores = damaged.map(\.store.name) }
                 if !result.offline.isEmpty { report.offline = try await node.names(of: result.offline.sorted()) }
+                report.awaited = try await owner.awaitedSources()
+                let missing = try await owner.missingReplicas(in: result)
+                if missing > 0 { report.missingReplicas = missing }
                 return report
             } catch let error as RecoverError where error != .replaced {
                 guard try await wait.untilWorthRetrying() else { throw error }
@@ -176,6 +179,10 @@ package struct RecoverReport: Codable, Sendable, Equatable {
     package var damagedStores: [String]?
     /// Members that were not connected, or that store nothing for others.
     package var offline: [String]?
+    /// The lost machine's disks, buckets and members that have not answered. Backups are on hold until they do.
+    package var awaited: [AwaitedSource]?
+    /// Replicas on holders that the lost machine's settings asked for, and that were not found; nil if there are none.
+    package var missingReplicas: Int?
 }
 
 /// What a recovery did with the settings of the lost machine.

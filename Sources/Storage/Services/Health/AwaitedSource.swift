@@ -1,0 +1,48 @@
+import QuloudCore
+import QuloudOwner
+
+/// A place that had the lost machine's backups, and that the recovery has not heard from.
+package struct AwaitedSource: Codable, Sendable, Equatable {
+    /// The id of the store or member; all zeros for the network.
+    package var id: String
+    /// What `quloud recover --without` calls it.
+    package var name: String
+    /// "disk", "bucket", "member", or "network" for holders that are not known one by one.
+    package var kind: RecoverySource.Kind
+    /// A disk's folder, or a bucket's address.
+    package var place: String?
+    package var endpoint: String?
+    package var region: String?
+    /// It can be asked only once this machine is in its network again.
+    package var needsNetwork: Bool
+    /// Why it cannot be read, if it is within reach.
+    package var problem: String?
+
+    package init(_ source: RecoverySource, needsNetwork: Bool = false, problem: String? = nil) {
+        (id, name, kind) = (source.id.description, source.name, source.kind)
+        (self.needsNetwork, self.problem) = (needsNetwork, problem)
+        place = source.site?.place
+        if kind == .bucket { (endpoint, region) = (source.site?.endpoint, source.site?.region) }
+    }
+}
+
+/// Chunks that a recovery has not found, while places that may have them have not been searched.
+package struct UncheckedData: Codable, Sendable, Equatable {
+    package var chunks: Int
+    /// The names of those places.
+    package var places: [String]
+}
+
+extension OwnerStatus {
+    /// "No answer" is not "no": what has no known replica counts as lost only after every source has been searched.
+    mutating func doubtLosses(unsearched sources: [RecoverySource]) {
+        guard !sources.isEmpty, chunksWithoutReplica > 0 else { return }
+        unchecked = UncheckedData(chunks: chunksWithoutReplica, places: sources.map(\.name))
+        chunksBelowQuorum = max(0, chunksBelowQuorum - chunksWithoutReplica)
+        chunksWithoutReplica = 0
+        for (index, item) in (recoverability?.items ?? []).enumerated() where item.storedSpareHolders < 0 {
+            recoverability?.items[index].isUnchecked = true
+            recoverability?.items[index].lostBytes = 0
+        }
+    }
+}

@@ -1,0 +1,25 @@
+import QuloudCore
+import QuloudOwner
+
+/// What the work on a recovery's sources shares within one process.
+package final class SourceWatch: Sendable {
+    /// What the settings in a history say about its sources.
+    package struct SavedSettings: Sendable {
+        package var stores: [OwnStore]
+        package var replicas: Int
+
+        package init(stores: [OwnStore], replicas: Int) { (self.stores, self.replicas) = (stores, replicas) }
+    }
+
+    /// Parses saved settings; nil if they cannot be read.
+    package let readSettings = Latest<@Sendable ([UInt8]) -> SavedSettings?>({ _ in nil })
+    /// Called with the snapshots before and after, when a source changes a recovered history. It may be called again.
+    package let onNewerHistory = Latest<@Sendable ([Snapshot], [Snapshot]) throws -> Void>({ _, _ in })
+    /// Called with the settings of such a history, if they differ from those before.
+    package let onNewerSettings = Latest<@Sendable ([UInt8]) throws -> Void>({ _ in })
+    /// Why the history of a source that has answered could not be taken.
+    let problems = Latest<[NodeID: String]>([:])
+    let hearing = AsyncLock()
+    /// Apart from `hearing`, so that a source can be given up while another is read.
+    let saving = AsyncLock()
+}
