@@ -233,21 +233,33 @@ def read_root(data, fetch=None):
     """
     reader = Reader(data)
     head = reader.take(5)
-    if head not in (b"QLMF\x01", b"QLMF\x02", b"QLMF\x03"):
+    if head not in (b"QLMF\x01", b"QLMF\x02", b"QLMF\x03", b"QLMF\x04"):
         raise Refused("not a manifest")
-    depth = reader.u8() if head[4] == 3 else 0
+    depth = reader.u8() if head[4] >= 3 else 0
     parts = _read_parts(reader)
     for _ in range(depth):
         parts = [child for part in parts for node in part for child in read_node(fetch(node))]
     databases = [(reader.long(), reader.i64(), reader.b32()) for _ in range(reader.u32())]
-    if head[4] == 2 or (head[4] == 3 and reader.more()):
+    if head[4] in (2, 4) or (head[4] == 3 and reader.more()):
         for _ in range(reader.u16()):
             reader.long(), reader.short()
         for _ in ("users", "groups"):
             for _ in range(reader.u16()):
                 reader.u32(), reader.short()
+    if head[4] == 4:
+        _skip_exclusions(reader)
     reader.end()
     return parts, databases
+
+
+def _skip_exclusions(reader):
+    reader.u8(), reader.i64()
+    for _ in range(reader.u32()):
+        flags, _ = reader.u8(), reader.long()
+        if flags & 2:
+            reader.long()
+    for _ in range(reader.u32()):
+        reader.long()
 
 
 def write_root(parts, databases=()):

@@ -178,8 +178,8 @@ import Testing
         #expect(throws: WireError.newerVersion(2)) { try SnapshotList(encoded: [2] + list.dropFirst()) }
         #expect(throws: WireError.newerVersion(3)) { try HeadContent(encoded: [3] + head.encoded.dropFirst()) }
         var newer = root.encoded
-        newer[4] = 4
-        #expect(throws: WireError.newerVersion(4)) { try ManifestRoot(encoded: newer) }
+        newer[4] = 5
+        #expect(throws: WireError.newerVersion(5)) { try ManifestRoot(encoded: newer) }
     }
 
     /// What cannot be named must not cost the snapshot.

@@ -67,9 +67,13 @@ extension ForeignParser {
         var annex = ManifestAnnex()
         annex.add(ManifestAnnex.Problem(path: path, reason: "permission denied"))
         (annex.users, annex.groups) = ([0: "root", 1000: "ada"], [100: "users"])
+        var recording = annex
+        let patterns = [SavedExclusions.Pattern(path.bytes, ignoresCase: true, linkedFolder: Array("/srv".utf8))]
+        recording.exclusions = SavedExclusions(patterns: patterns, filesAbove: 1000, skipsCaches: true)
+        recording.exclusions?.add(skipped: path)
         return [
             ManifestRoot(parts: []).encoded, ManifestRoot(parts: [refs], annex: annex, depth: 2).encoded,
-            ManifestRoot(parts: [refs], annex: annex).encoded,
+            ManifestRoot(parts: [refs], annex: annex).encoded, ManifestRoot(parts: [refs], annex: recording).encoded,
             ManifestRoot(parts: [refs, refs], databases: [database, database]).encoded,
         ]
     } parse: { bytes in

@@ -14,18 +14,40 @@ extension Backup {
         try await context.keep(record, of: snapshot.series)
     }
 
-    func finish(_ manifest: ManifestWriter, of walk: TreeWalk, _ survey: BackupSurvey.Result) async throws -> ChunkRef {
+    func finish(_ manifest: ManifestWriter, of walk: TreeWalk, _ task: BackupTask, _ survey: BackupSurvey.Result)
+        async throws -> ChunkRef
+    {
         try await manifest.catchUp()
         var annex = await walk.annex
         for root in survey.unreadable {
             guard let path = root.treePath else { continue }
             annex.add(ManifestAnnex.Problem(path: path, reason: root.error.description))
         }
+        if task.recordsExclusions, try await !mayHaveOlderReaders(task.vault) {
+            annex.exclusions = await exclusions(of: walk)
+        }
         if survey.hasOwnAccounts {
             annex.users = await names(of: await manifest.accounts[.user] ?? [], .user)
             annex.groups = await names(of: await manifest.accounts[.group] ?? [], .group)
         }
         return try await manifest.finish(naming: await walk.databases, annex: annex)
+    }
+
+    /// A member of an earlier release could not open the snapshot if it recorded its exclusions.
+    private func mayHaveOlderReaders(_ vault: String) async throws -> Bool {
+        guard try await context.catalog.trustedVaults().contains(vault) else { return false }
+        return try await context.catalog.summary().byNode.contains { holder in
+            context.stores[holder.node.id] == nil && holder.profile?.has(.exclusions) == false
+        }
+    }
+
+    private func exclusions(of walk: TreeWalk) async -> SavedExclusions? {
+        if let saved = await walk.exclusions.saved { return saved }
+        let text =
+            "the exclude patterns and skipped mounts take more than \(SavedExclusions.sizeMax >> 10) KiB, so the snapshot "
+            + "does not record them, and `restore --delete` cannot tell what is extra; exclude whole folders, or use wildcards"
+        observer(.note(Note(.backupDoubtful, text)))
+        return nil
     }
 
     private func names(of numbers: Set<UInt32>, _ kind: AccountKind) async -> [UInt32: String] {

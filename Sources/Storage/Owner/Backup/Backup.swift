@@ -141,7 +141,7 @@ package struct Backup: Sendable {
                 try await walk.run(roots: survey.roots, named: survey.named, first: first)
             }
             try task.accept(progress.value)
-            let root = try await finish(manifest, of: walk, survey)
+            let root = try await finish(manifest, of: walk, task, survey)
             var snapshot = Snapshot(id, at: createdAt, task, survey, manifest: root, progress.value)
             guard task.importedFrom == nil else {
                 try await SourceComparison(context, tree: tree).run(snapshot)

@@ -38,6 +38,7 @@ actor TreeWalk {
     var openEarlyChunks: Set<ChunkID> = []
     private(set) var facts = SourceFacts()
     private(set) var annex = ManifestAnnex()
+    private(set) var exclusions: ExclusionRecorder
     /// Regular files, under each of their names.
     private var filesSeen = 0
     /// A long list comes from a program such as `find`, and names empty folders and devices without meaning their content.
@@ -69,6 +70,7 @@ actor TreeWalk {
         self.progress = progress
         self.note = note
         self.exceptions = exceptions
+        exclusions = ExclusionRecorder(patterns: exceptions.rules.patterns, exceptions.leavesOut)
         let gear = GearTable(key: stage.vault.chunking)
         let sizes = context.settings.chunkSizes
         bundle = BundleBuilder(
@@ -187,9 +189,12 @@ actor TreeWalk {
         if let server = listing.names.flatMap(LiveServer.name) {
             facts.add(SourceWarning(.liveServer, at: path, detail: server))
         }
+        if listing.names == nil { exclusions.skip(system) }
         if listing.names?.isEmpty == true, await isOmittedSubvolume(entry, at: system) {
+            exclusions.skip(system)
             facts.add(SourceWarning(.subvolume, at: path))
         } else if listing.names?.isEmpty == true, exceptions.omittedMounts.contains(system) {
+            exclusions.skip(system)
             facts.add(SourceWarning(.subvolume, at: path, detail: "it is a mount point"))
         }
         if listing.names != nil || !listing.entries.isEmpty { try await visit(listing, in: folder, seenAt: seenAt) }
@@ -249,6 +254,7 @@ actor TreeWalk {
         if !own.isEmpty {
             note(Note(.fileLeftOut, subject: Self.text(folder.system), "excluded: this node's own data"))
             names.removeAll { own.contains($0.bytes) }
+            for name in all.map(\.bytes) where own.contains(name) { exclusions.skip(Self.join(folder.system, name)) }
         }
         guard !exceptions.rules.isEmpty else { return names }
         return names.filter { isKept(Self.join(folder.system, $0.bytes), in: folder, isDirectory: $0.isDirectory) }
@@ -267,6 +273,7 @@ actor TreeWalk {
                 let isDirectory = entry.kind == .directory
                 if name.isDirectory == nil, !isKept(system, in: folder, isDirectory: isDirectory) { continue }
                 if !exceptions.leavesOut.takes(entry), !named.contains(system) {
+                    exclusions.skip(large: system)
                     progress.update { $0.excluded += 1 }
                     continue
                 }
@@ -277,6 +284,7 @@ actor TreeWalk {
                 } else if RestoreLeftover.isAside(entry), !named.contains(system) {
                     progress.update { $0.excluded += 1 }
                 } else if exceptions.own.contains(entry) {
+                    exclusions.skip(system)
                     note(Note(.fileLeftOut, subject: Self.text(system), "excluded: this node's own data"))
                 } else {
                     entries.append(entry)

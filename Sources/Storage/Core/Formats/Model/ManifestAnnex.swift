@@ -13,6 +13,8 @@ package struct ManifestAnnex: Sendable, Equatable {
     /// The names of the users and groups that own entries, by number.
     package var users: [UInt32: String] = [:]
     package var groups: [UInt32: String] = [:]
+    /// nil if the snapshot does not record them, which is not the same as having none.
+    package var exclusions: SavedExclusions?
     private var problemBytes = 0
 
     package static let accountsMax = 2048
@@ -43,9 +45,10 @@ package struct ManifestAnnex: Sendable, Equatable {
                 writer.put(short: name.utf8)
             }
         }
+        exclusions?.write(to: &writer)
     }
 
-    init(from reader: inout WireReader) throws(WireError) {
+    init(from reader: inout WireReader, hasExclusions: Bool) throws(WireError) {
         let count = Int(try reader.integer(UInt16.self))
         for _ in 0..<count {
             guard let path = TreePath(try reader.long(limit: Limits.pathSizeMax)) else { throw .outOfRange("path") }
@@ -54,6 +57,7 @@ package struct ManifestAnnex: Sendable, Equatable {
         guard problems.count == count else { throw .outOfRange("problems of a manifest") }
         users = try Self.names(from: &reader)
         groups = try Self.names(from: &reader)
+        if hasExclusions { exclusions = try SavedExclusions(from: &reader) }
     }
 
     private static func names(from reader: inout WireReader) throws(WireError) -> [UInt32: String] {

@@ -17,7 +17,7 @@ package struct ManifestRoot: Sendable, Equatable {
     package let databases: [SavedDatabase]
     /// Bytes that they take at most.
     private static let databasesMax = 256 << 10
-    /// Version 2 adds it, and is written only if it is not empty.
+    /// Version 2 adds it, and is written only if it is not empty. Version 4 adds its exclusions.
     package let annex: ManifestAnnex
 
     package init(
@@ -49,11 +49,17 @@ package struct ManifestRoot: Sendable, Equatable {
         return ManifestRoot(parts: parts, databases: Array(named), annex: annex, depth: depth)
     }
 
+    /// The lowest that can express it, for readers of earlier releases.
+    private var version: UInt8 {
+        if annex.exclusions != nil { return 4 }
+        return depth > 0 ? 3 : annex.isEmpty ? 1 : 2
+    }
+
     package var encoded: [UInt8] {
         var writer = WireWriter(capacity: 16 + parts.count * (WireWriter.refCount + 1))
         writer.put(raw: Self.magic)
-        writer.put(UInt8(depth > 0 ? 3 : annex.isEmpty ? 1 : 2))
-        if depth > 0 { writer.put(depth, as: UInt8.self) }
+        writer.put(version)
+        if version >= 3 { writer.put(depth, as: UInt8.self) }
         ManifestNode(parts).write(to: &writer)
         writer.put(databases.count, as: UInt32.self)
         for database in databases {
@@ -69,9 +75,9 @@ package struct ManifestRoot: Sendable, Equatable {
         var reader = WireReader(encoded)
         guard try reader.raw(4) == Self.magic else { throw .unknownFormat }
         let version = try reader.integer(UInt8.self)
-        guard (1...3).contains(version) else { throw .newerVersion(version) }
-        let depth = version == 3 ? Int(try reader.integer(UInt8.self)) : 0
-        guard version < 3 || (1...Self.depthMax).contains(depth) else { throw .outOfRange("depth of a manifest") }
+        guard (1...4).contains(version) else { throw .newerVersion(version) }
+        let depth = version >= 3 ? Int(try reader.integer(UInt8.self)) : 0
+        guard depth <= Self.depthMax, version != 3 || depth > 0 else { throw .outOfRange("depth of a manifest") }
         let parts = try ManifestNode(from: &reader).children
         var databases: [SavedDatabase] = []
         for _ in 0..<(try reader.integer(UInt32.self)) {
@@ -82,8 +88,8 @@ package struct ManifestRoot: Sendable, Equatable {
             guard size >= 0 else { throw .outOfRange("size of a database") }
             databases.append(SavedDatabase(path: path, size: size, digest: try reader.bytes32()))
         }
-        let hasAnnex = version == 2 || version == 3 && reader.remaining > 0
-        let annex = hasAnnex ? try ManifestAnnex(from: &reader) : ManifestAnnex()
+        let hasAnnex = version == 2 || version == 4 || version == 3 && reader.remaining > 0
+        let annex = hasAnnex ? try ManifestAnnex(from: &reader, hasExclusions: version == 4) : ManifestAnnex()
         guard annex.isEmpty != hasAnnex else { throw .outOfRange("annex of a manifest") }
         try reader.finish()
         self.init(parts: parts, databases: databases, annex: annex, depth: depth)

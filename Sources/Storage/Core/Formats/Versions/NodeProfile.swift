@@ -8,6 +8,8 @@ package enum Feature: String, Sendable, CaseIterable {
     case storeState = "store-state"
     /// As a holder, it takes an `Instalment`, and lists its chunks in the order of its packs.
     case packs
+    /// As the reader of a vault, it understands a manifest that records its exclusions.
+    case exclusions
 }
 
 /// What a node says about its version. Every version, past and future, has to be able to read this.

@@ -18,6 +18,8 @@ package struct ExcludePattern: Sendable, Equatable {
     private var absolute: [Glob] = []
     /// The folder that an absolute pattern begins with, as far as nothing in it has a special meaning; nil for others.
     package let absoluteFolder: SystemPath?
+    /// Where the links in that folder lead; nil if it has none.
+    private(set) var linkedFolder: SystemPath?
 
     package init(_ source: [UInt8], ignoresCase: Bool = false) {
         self.ignoresCase = ignoresCase
@@ -68,6 +70,7 @@ package struct ExcludePattern: Sendable, Equatable {
     package func leading(to folder: SystemPath) -> ExcludePattern {
         guard let absoluteFolder, folder != absoluteFolder else { return self }
         var pattern = self
+        pattern.linkedFolder = folder
         let rest = Self.trimmed(source).dropFirst(absoluteFolder.count + (isNegated ? 1 : 0) + 1)
         let fold = ignoresCase ? NameFolding.caseless : NameFolding.composed
         let glob = Glob(fold(forDirectories ? rest.dropLast() : rest), isPath: true)

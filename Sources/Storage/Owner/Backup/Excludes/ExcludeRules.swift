@@ -10,7 +10,7 @@ package struct ExcludeRules: Sendable {
         case ifDirectory
     }
 
-    private let patterns: [ExcludePattern]
+    let patterns: [ExcludePattern]
     private let index: PatternIndex
     private let hasCaseless: Bool
 

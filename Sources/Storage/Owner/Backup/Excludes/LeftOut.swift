@@ -12,7 +12,7 @@ package struct LeftOut: Sendable, Equatable {
         self.caches = caches
     }
 
-    private static let tag = Array("CACHEDIR.TAG".utf8)
+    static let tag = Array("CACHEDIR.TAG".utf8)
     private static let signature = Array("Signature: 8a477f597d28d172789f06886806bc55".utf8)
 
     func takes(_ entry: SourceEntry) -> Bool {

@@ -104,6 +104,8 @@ package actor Rewrite {
         var annex = ManifestAnnex()
         (annex.users, annex.groups) = (root.annex.users, root.annex.groups)
         for problem in root.annex.problems where stays(problem.path) { annex.add(problem) }
+        // The record must name nothing that is removed, and would mislead without it.
+        if root.annex.exclusions?.skipped.allSatisfy(stays) == true { annex.exclusions = root.annex.exclusions }
         return (
             try await manifest.finish(naming: root.databases.filter { stays($0.path) }, annex: annex), filter.removed
         )
