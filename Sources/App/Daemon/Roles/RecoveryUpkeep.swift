@@ -46,10 +46,11 @@ struct RecoveryUpkeep: Sendable {
 
     private func knownGaps() async throws -> [RecoveryGap] {
         let held = try RestoreHold(in: directory.state).heldSets(among: try await owner.context.catalog.snapshots())
+        let remainders = try RestoreHold(in: directory.state).remainders()
         let waiting = configuration.backups.filter { !$0.schedule.isEmpty && held.contains($0.name) }
         return try await owner.recoveryGaps(settings: settings)
             + (try isBrokerKeyAtRisk ? [RecoveryGap(.brokerKey)] : [])
-            + waiting.map { RecoveryGap(.awaitingRestore, name: $0.name) }
+            + waiting.map { RecoveryGap(.awaitingRestore, name: $0.name, remainder: remainders[$0.name] ?? nil) }
     }
 
     private var isBrokerKeyAtRisk: Bool {

@@ -36,6 +36,12 @@ const accept = (_, { accepts: set }) => set !== undefined && button("This is int
   await loadOverview();
 });
 
+/**
+ * The browser would fail again at what only root may restore. The hint has the command for that.
+ * @type {Remedy}
+ */
+const endHold = (set, { hint }) => [!hint.startsWith("to restore the rest, run `sudo ") && restoreEverythingButton({ class: "primary" }), backUpButton(set)];
+
 /** @type {Remedy} */
 const prune = () => button("Free space", async () => {
   const text = "This releases the data of forgotten snapshots and of unfinished backups, which then start over. "
@@ -89,7 +95,7 @@ const REMEDIES = [
   ["key_asked", vetoButton],
   ["key_unobtainable key_released", sharing],
   ["configuration_changed", reload],
-  ["paused", (set) => (set ? [restoreEverythingButton({ class: "primary" }), backUpButton(set)] : resume())],
+  ["paused", (set, finding) => (set ? endHold(set, finding) : resume())],
 ];
 
 /** @type {[Tone, string][]} */

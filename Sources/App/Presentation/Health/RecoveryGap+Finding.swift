@@ -9,6 +9,7 @@ extension RecoveryGap {
         let name = SafeText.line(name ?? "")
         let isOverdue = since.map { time.now - $0 > Self.patienceMilliseconds } ?? false
         let saving = "make sure that a holder is online; the running node or the next backup then uploads it"
+        if let remainder { return remainder.finding(of: name) }
         return switch kind {
         case .settings:
             Finding(

@@ -68,6 +68,20 @@ package struct RestoreProgress: Sendable, Equatable {
     package var kept = 0
     /// What is there, though not in all as it was saved.
     package var incomplete = 0
+    /// The first entries that were not restored. A folder stands for its content.
+    package var failures: [FailedEntry] = []
+    /// Some entry was not restored for want of permission.
+    package var wasDenied = false
+
+    package struct FailedEntry: Sendable, Equatable {
+        package let path: [UInt8]
+        package let reason: String
+
+        package init(path: [UInt8], reason: String) { (self.path, self.reason) = (path, reason) }
+    }
+
+    package static let failuresMax = 6
+
     package init() {}
 }
 

@@ -329,13 +329,18 @@ actor RestoreWriter {
         }
         missing.insert(path)
         let isTaken = error as? TreeError == .taken
-        progress.update {
-            $0.problems += 1
-            if isTaken, !target.overwrites { $0.kept += 1 }
-        }
         let kept = isKept ? "; the partial file is kept, and the next restore to this folder resumes it" : ""
         let isIrreplaceable = target.overwrites && isTaken
         let reason = isIrreplaceable ? "the existing entry cannot be replaced; move it away" : Self.describe(error)
+        let isDenied = (error as? TreeError)?.kind == .denied
+        progress.update {
+            $0.problems += 1
+            if isTaken, !target.overwrites { $0.kept += 1 }
+            if isDenied { $0.wasDenied = true }
+            if $0.failures.count < RestoreProgress.failuresMax {
+                $0.failures.append(.init(path: path.bytes, reason: reason))
+            }
+        }
         remarks.tell(.failed, path, reason + kept)
     }
 

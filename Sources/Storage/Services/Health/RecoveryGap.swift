@@ -18,8 +18,10 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
     package var name: String?
     /// When the node started trying to fix it.
     package var since: Int64?
+    /// For `awaitingRestore`: what the last restore in place did not bring back.
+    package var remainder: RestoreRemainder?
 
-    package init(_ kind: Kind, name: String? = nil, since: Int64? = nil) {
-        (self.kind, self.name, self.since) = (kind, name, since)
+    package init(_ kind: Kind, name: String? = nil, since: Int64? = nil, remainder: RestoreRemainder? = nil) {
+        (self.kind, self.name, self.since, self.remainder) = (kind, name, since, remainder)
     }
 }
