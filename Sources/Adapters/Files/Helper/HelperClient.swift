@@ -16,7 +16,6 @@ package struct HelperClient: RestoreHelper {
     ///   - state: for the work that this process does itself.
     package init(socket: String?, state: HelperState) { (self.socket, self.state) = (socket, state) }
 
-    /// Whether the work is root's.
     package var isPrivileged: Bool { socket.map(FileAccess.exists) ?? false }
 
     private func connect() -> HelperConnection { HelperConnection(socket: isPrivileged ? socket : nil, state: state) }
@@ -49,13 +48,30 @@ package struct HelperClient: RestoreHelper {
 
     package func room(at path: SystemPath) async throws(TreeError) -> (mount: SystemPath, freeBytes: Int64) {
         try await Self.pool.tree { () throws(Errno) in
-            var present = path
-            while !present.isEmpty, (try? FileDescriptor.open(present, FileDescriptor.pathOnly | O_DIRECTORY)) == nil {
-                present = present.parentAndName.parent
-            }
+            let present = Self.nearestFolder(to: path)
             let free = try FileDescriptor.open(present.forSystem, FileDescriptor.pathOnly).room().free
             return (MountTable.mount(holding: present)?.folder ?? [], free)
         }
+    }
+
+    package func tryKeeping(in folder: SystemPath) async throws(TreeError) {
+        try await Self.pool.tree { [state] () throws(Errno) in
+            let parent = try FileDescriptor.open(Self.nearestFolder(to: folder).forSystem, O_RDONLY | O_DIRECTORY)
+            let (name, before) = (RestoreNames.temporary(), try parent.status())
+            defer {
+                try? parent.removeDirectory(name)
+                try? parent.setModified(seconds: before.modifiedSeconds, nanoseconds: before.modifiedNanoseconds)
+            }
+            _ = try state.privateFolder(name, in: parent, creating: true)
+        }
+    }
+
+    private static func nearestFolder(to path: SystemPath) -> SystemPath {
+        var present = path
+        while !present.isEmpty, (try? FileDescriptor.open(present, FileDescriptor.pathOnly | O_DIRECTORY)) == nil {
+            present = present.parentAndName.parent
+        }
+        return present
     }
 
     private struct Frozen: FrozenFolders {

@@ -8,6 +8,7 @@ import QuloudSystem
 enum HelperRequest: Codable, Sendable {
     case fence
     case begin(title: String, overwrites: Bool, tops: [RawText])
+    case expect(entries: [RestoreJournal.Expected])
     case makeDirectory(path: RawText, isReset: Bool)
     case finishDirectory(path: RawText, attributes: HelperAttributes?)
     case makeSymlink(path: RawText, target: RawText, attributes: HelperAttributes)

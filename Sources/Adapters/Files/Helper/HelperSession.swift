@@ -49,11 +49,7 @@ package final class HelperSession {
         case .fence: reply.fence = ground.fence
         case .begin(let title, let overwrites, let tops):
             guard writer == nil else { throw TreeError(.failed, "a restore has already begun") }
-            // Root can keep the old files beside a restored folder instead of in it.
-            let isBeside = ground.state.keeper == 0
-            ground.tops = tops.compactMap { try? $0.absolutePath() }.map {
-                isBeside && $0.names.count > 1 ? $0.parent : $0
-            }
+            ground.tops = tops.compactMap { try? $0.absolutePath() }.map(asideTop)
             writer = try HelperWriter(ground, title: title, overwrites: overwrites)
             reply.id = writer?.journal.record.id
         case .restores: reply.restores = ground.state.restores().filter { $0.keptUntil > SystemTime().now.milliseconds }
@@ -78,6 +74,7 @@ package final class HelperSession {
         throws(TreeError)
     {
         switch request {
+        case .expect(let entries): try writer.expect(entries)
         case .makeDirectory(let path, let isReset):
             reply.origin = try writer.makeDirectory(path.absolutePath(), isReset: isReset)
         case .finishDirectory(let path, let attributes):
@@ -105,6 +102,14 @@ package final class HelperSession {
         case .sync: try writer.sync()
         case .fence, .begin, .restores, .undo, .makeFolder, .freeze, .close: break
         }
+    }
+
+    /// Old files are kept beside a restored folder instead of in it, where the keeper may write there.
+    private func asideTop(for top: TreePath) -> TreePath {
+        guard top.names.count > 1 else { return top }
+        guard ground.state.keeper != 0 else { return top.parent }
+        let parent = try? ground.folder.directory(top.parent).status()
+        return parent.map { $0.user == geteuid() && $0.permissions & 0o700 == 0o700 } == true ? top.parent : top
     }
 
     private func freeze(_ folder: TreePath) throws(TreeError) -> SystemPath {

@@ -60,6 +60,19 @@ final class HelperTree: UndoableTree {
         try await connection.ask(request, payload: payload[...]).notes ?? []
     }
 
+    func expect(_ records: [ManifestRecord]) async throws(TreeError) {
+        let entries = records.compactMap { record -> RestoreJournal.Expected? in
+            switch record {
+            case .directory(let path, _): .init(path: text(path), isFolder: true, modified: nil)
+            case .hardLink(let path, _): .init(path: text(path), isFolder: false, modified: nil)
+            case .file(let path, let saved, _, _), .symlink(let path, let saved, _), .special(let path, let saved, _):
+                .init(path: text(path), isFolder: false, modified: saved.modifiedSeconds)
+            case .more: nil
+            }
+        }
+        if !entries.isEmpty { try await connection.ask(.expect(entries: entries)) }
+    }
+
     func makeDirectory(_ path: TreePath, isReset: Bool) async throws(TreeError) -> DirectoryOrigin {
         guard path != .base else { return isNew ? .made : .found }
         return try await connection.ask(.makeDirectory(path: text(path), isReset: isReset)).origin ?? .found

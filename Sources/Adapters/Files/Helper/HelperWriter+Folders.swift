@@ -17,6 +17,7 @@ extension HelperWriter {
                     ground.fence == nil
                     ? FileRestoreTree.isUnfinished(folder: old)
                     : old.permissions == FileRestoreTree.unfinished && old.user == interimOwner
+                if isReset, !isUnfinished { try openToOwner(path, old) }
                 return isUnfinished ? .unfinished : .found
             }
             guard overwrites, isReset else { throw .taken }
@@ -33,6 +34,17 @@ extension HelperWriter {
             }
         }
         return .made
+    }
+
+    /// A user other than root cannot change a read-only folder, even their own. It gets its mode when it is finished.
+    private func openToOwner(_ path: TreePath, _ old: FileStatus) throws(TreeError) {
+        guard ground.state.keeper != 0, old.user == geteuid(), old.permissions & 0o700 != 0o700 else { return }
+        let directory = try ground.folder.directory(path)
+        let attributes = HelperAttributes(try ground.attributes(of: directory))
+        try TreeError.catching { () throws(Errno) in
+            try journal.add(.changedFolder(RawText(absolute: path), attributes))
+            try directory.setPermissions(old.permissions | 0o700)
+        }
     }
 
     /// - Parameter isReturn: they are those of the journal, so root may get its folder back.
@@ -81,7 +93,7 @@ extension HelperWriter {
         }
         if !isNew {
             try TreeError.catching { () throws(Errno) in
-                try journal.add(.changedFolder(RawText(absolute: path), HelperAttributes(old)))
+                try journal.add(.changedFolder(RawText(absolute: path), HelperAttributes(old)), isMinor: !changesRights)
             }
         }
         return notes + AttributeWriter.apply(attributes, to: .open(directory))

@@ -54,6 +54,9 @@ final class HelperWriter {
         }
         let file = try FileRestoreFile(
             path, size: size, continuing: part, in: ground.folder, pool: pool, early: !overwrites)
+        if file.isKept {
+            try TreeError.catching { () throws(Errno) in try journal.add(.beganPart(RawText(absolute: path))) }
+        }
         current = (path, file)
         return file.isKept
     }

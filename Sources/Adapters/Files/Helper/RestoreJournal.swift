@@ -3,6 +3,9 @@ import QuloudCore
 import QuloudSystem
 
 /// What one restore has changed. Each step is written before it is taken, so any of them may not have happened.
+///
+/// A power cut can lose the end of the journal, but no step that an undo needs. Such a step is durable before it is taken,
+/// unless an undo can infer it: from an entry that lies aside, or from an earlier list of entries to come.
 final class RestoreJournal {
     enum Step: Codable {
         /// A new entry, with what tells it from one that a user has changed since.
@@ -12,12 +15,31 @@ final class RestoreJournal {
         case setAside(RawText, aside: Int, wasOpen: Bool)
         case removedFolder(RawText, HelperAttributes)
         case changedFolder(RawText, HelperAttributes)
+        /// The first step. Without it the journal is of release 0.4, which synced nothing before the end.
+        case began
+        /// Entries that were missing, and that the restore was about to add.
+        case expected([Expected])
+        /// A large file, whose beginning waits under another name if the restore fails.
+        case beganPart(RawText)
+    }
+
+    struct Expected: Codable, Sendable {
+        let path: RawText
+        let isFolder: Bool
+        /// The time that it is to get; nil for a further name of a file.
+        let modified: Int64?
     }
 
     private(set) var record: UndoableRestore
     private let state: HelperState
     private let file: FileDescriptor
     private var end: Int64 = 0
+    private var hasChanges = false
+    /// Paths whose addition is durable already.
+    private var expected: Set<RawText> = []
+    /// An undo takes what has this name for the successor of what lies aside.
+    private var lastSetAside: RawText?
+    private static let expectedMax = 50_000
     private var counts = (written: 0, setAside: 0, bytes: Int64(0))
 
     init(title: String, in state: HelperState) throws(Errno) {
@@ -25,18 +47,46 @@ final class RestoreJournal {
         self.state = state
         record = UndoableRestore(id: id, title: title.plain(sizeMax: 255), startedAt: SystemTime().now.milliseconds)
         file = try state.lock("\(id).journal", creating: true)
+        try append(.began)
+        try file.sync()
         try state.save(record)
     }
 
-    func add(_ step: Step, bytes: Int64 = 0) throws(Errno) {
+    /// - Parameter isMinor: it changes only the time of a folder, which an undo does not bring back anyway.
+    func add(_ step: Step, bytes: Int64 = 0, isMinor: Bool = false) throws(Errno) {
+        try append(step)
+        hasChanges = true
+        var canBeLost = isMinor
+        switch step {
+        case .made(let path, _, _, _, _):
+            counts.written += 1
+            canBeLost = expected.remove(path) != nil || path == lastSetAside
+        case .madeFolder(let path):
+            counts.written += 1
+            canBeLost = expected.remove(path) != nil
+        case .setAside(let path, _, _):
+            (counts.setAside, counts.bytes) = (counts.setAside + 1, counts.bytes + bytes)
+            (lastSetAside, canBeLost) = (path, true)
+        case .removedFolder, .changedFolder, .beganPart, .began, .expected: break
+        }
+        if !canBeLost { try file.sync() }
+    }
+
+    func expect(_ entries: [Expected]) throws(Errno) {
+        guard !entries.isEmpty else { return }
+        try append(.expected(entries))
+        try file.sync()
+        // Those that failed stay behind. Forgetting any only costs a sync.
+        if expected.count > Self.expectedMax { expected = [] }
+        expected.formUnion(entries.map(\.path))
+    }
+
+    func expects(_ path: RawText) -> Bool { expected.contains(path) }
+
+    private func append(_ step: Step) throws(Errno) {
         let frame = try HelperFrame.bytes(step)
         try file.write(frame, from: 0, count: frame.count, at: end)
         end += Int64(frame.count)
-        switch step {
-        case .made, .madeFolder: counts.written += 1
-        case .setAside: (counts.setAside, counts.bytes) = (counts.setAside + 1, counts.bytes + bytes)
-        case .removedFolder, .changedFolder: break
-        }
     }
 
     /// Durable before anything is moved there.
@@ -53,13 +103,14 @@ final class RestoreJournal {
 
     /// A restore that has changed nothing leaves no record. The time for undoing any other begins now.
     func close() {
-        guard end > 0 else {
+        guard hasChanges else {
             state.remove("\(record.id).restore")
             return state.remove("\(record.id).journal")
         }
         (record.written, record.setAside, record.setAsideBytes) = counts
         record.keptUntil = SystemTime().now.milliseconds + UndoableRestore.keptDays * 86_400_000
-        try? file.sync()
+        // An undo trusts the journal of a finished restore to be whole.
+        if (try? file.sync()) == nil { record.written = nil }
         try? state.save(record)
     }
 

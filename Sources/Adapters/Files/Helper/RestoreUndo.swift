@@ -18,6 +18,11 @@ struct RestoreUndo {
     /// Entries that the journal names, and that are still aside.
     private var waiting: Set<TreePath> = []
 
+    /// The journal has every step that cannot be inferred.
+    private var isWrittenAhead = false
+
+    private var wasInterrupted: Bool { record.written == nil }
+
     private static let reasonsMax = 100
 
     static func run(_ id: String, on ground: HelperGround) throws(TreeError) -> UndoReport {
@@ -35,7 +40,7 @@ struct RestoreUndo {
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
         undo.isJournalled = false
         for position in record.asideFolders.indices { undo.takeBackUnrecorded(below: .base, from: position) }
-        if record.written == nil { undo.report.wasInterrupted = true }
+        if undo.wasInterrupted, !undo.isWrittenAhead { undo.report.wasInterrupted = true }
         undo.hasReachedLogs = true
         for step in undo.logs { undo.takeBack(step) }
         try writer.sync()
@@ -48,11 +53,43 @@ struct RestoreUndo {
         let text: RawText
         switch step {
         case .made(let path, _, _, _, _), .madeFolder(let path), .setAside(let path, _, _), .removedFolder(let path, _),
-            .changedFolder(let path, _):
+            .changedFolder(let path, _), .beganPart(let path):
             text = path
+        case .began: return isWrittenAhead = true
+        case .expected(let entries): return takeBack(unrecorded: wasInterrupted ? entries : [])
         }
         do throws(TreeError) { try takeBack(step, at: try text.absolutePath()) } catch { note(error, about: text) }
     }
+
+    /// Removes the entries whose own steps a power cut has lost. The others are gone by now, or have been reported.
+    private mutating func takeBack(unrecorded entries: [RestoreJournal.Expected]) {
+        var cleaned: Set<TreePath> = []
+        for entry in entries.reversed() {
+            do throws(TreeError) {
+                let path = try entry.path.absolutePath()
+                if cleaned.insert(path.parent).inserted { removeLeftovers(in: path.parent) }
+                try takeBack(unrecorded: entry, at: path)
+            } catch {
+                note(error, about: entry.path)
+            }
+        }
+    }
+
+    private mutating func takeBack(unrecorded entry: RestoreJournal.Expected, at path: TreePath) throws(TreeError) {
+        guard !staying.contains(path), let now = try? present(path) else { return }
+        if entry.isFolder { return try takeBack(.madeFolder(entry.path), at: path) }
+        // FAT keeps times in steps of two seconds.
+        let hasSavedTime = entry.modified.map { abs(Double($0) - Double(now.modifiedSeconds)) <= 2 } ?? !isLater(now)
+        guard now.kind != .directory, hasSavedTime || Self.hasLostContent(now), try !hasLaterLog(path) else {
+            staying.insert(path)
+            throw TreeError(.changed, "was not there before the restore, but is not as it was saved, and stays")
+        }
+        try writer.mover.setAside(path)
+        report.removed += 1
+    }
+
+    /// A power cut can leave the name of a new file without its data.
+    private static func hasLostContent(_ status: FileStatus) -> Bool { status.kind == .file && status.size == 0 }
 
     private mutating func note(_ error: TreeError, about path: RawText) {
         report.problems += 1
@@ -91,6 +128,13 @@ struct RestoreUndo {
         }
     }
 
+    /// What a restore that failed had not finished, such as the beginning of a large file.
+    private func removeLeftovers(in folder: TreePath) {
+        guard let directory = try? ground.folder.directory(folder) else { return }
+        removeUnnamed(in: folder)
+        _ = ground.folder.clean(directory, at: folder)
+    }
+
     /// Links and empty folders that a killed restore had not yet given their names. None has any content of its own.
     private func removeUnnamed(in folder: TreePath) {
         guard let directory = try? ground.folder.directory(folder), let names = try? directory.names() else { return }
@@ -110,7 +154,8 @@ struct RestoreUndo {
                 (now.inode, now.size, now.modifiedSeconds, now.modifiedNanoseconds) == (
                     inode, size, seconds, nanoseconds
                 )
-            guard isSame, try !hasLaterLog(path) else {
+            let isCutOff = wasInterrupted && now.inode == inode && Self.hasLostContent(now)
+            guard isSame || isCutOff, try !hasLaterLog(path) else {
                 staying.insert(path)
                 throw TreeError(.changed, "has changed since the restore, and stays")
             }
@@ -118,8 +163,7 @@ struct RestoreUndo {
             report.removed += 1
         case .madeFolder:
             guard try present(path)?.kind == .directory else { return removeUnnamed(in: path.parent) }
-            removeUnnamed(in: path)
-            _ = ground.folder.clean(try ground.folder.directory(path), at: path)
+            removeLeftovers(in: path)
             // One that has other entries by now stays.
             do { try writer.mover.setAside(path) } catch  where error.kind == .exists {}
         case .setAside(_, let aside, let wasOpen):
@@ -132,6 +176,8 @@ struct RestoreUndo {
             }
             try bringBack(path, from: aside, wasOpen: wasOpen)
             waiting.remove(path)
+        case .beganPart: removeLeftovers(in: path.parent)
+        case .began, .expected: break
         case .removedFolder(_, let attributes):
             guard try writer.makeDirectory(path, isReset: false) == .made else { return }
             _ = try writer.finishDirectory(path, attributes.value)

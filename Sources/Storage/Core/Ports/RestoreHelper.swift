@@ -1,6 +1,8 @@
 /// Writes to this machine's folders without ever destroying a file. It runs as root where it is installed, and otherwise
 /// with this process's rights.
 package protocol RestoreHelper: Sendable {
+    /// Whether the work is root's, within a fence.
+    var isPrivileged: Bool { get }
     /// nil if it has only this process's rights, and no limits of its own.
     func fence() async throws(TreeError) -> RestoreFence?
     func begin(_ plan: UndoablePlan) async throws(TreeError) -> any UndoableTree
@@ -11,6 +13,8 @@ package protocol RestoreHelper: Sendable {
     func makeFolder(_ path: SystemPath) async throws(TreeError)
     /// Takes read-only snapshots of the btrfs subvolumes that hold these folders.
     func freeze(_ folders: [SystemPath]) async throws(TreeError) -> any FrozenFolders
+    /// Throws if this process cannot keep replaced files private in the folder, or the nearest one above it that exists.
+    func tryKeeping(in folder: SystemPath) async throws(TreeError)
     /// Of the file system that holds the path, or would hold it.
     func room(at path: SystemPath) async throws(TreeError) -> (mount: SystemPath, freeBytes: Int64)
 }
@@ -34,6 +38,8 @@ package protocol UndoableTree: RestoreTree {
     var id: String { get }
     /// Whether the fence has kept anything from being restored as it was saved.
     var hasRefused: Bool { get }
+    /// Names entries that may be written soon. Adding one that was not named waits for the disk.
+    func expect(_ records: [ManifestRecord]) async throws(TreeError)
     /// Moves an entry aside. A folder must be empty.
     func setAside(_ path: TreePath) async throws(TreeError)
     func close() async
@@ -78,7 +84,7 @@ package struct UndoReport: Codable, Sendable, Equatable {
     package var problems = 0
     /// The first of those, each with its reason.
     package var reasons: [String] = []
-    /// The restore had not finished, so a power cut may have cost the end of its journal; nil otherwise.
+    /// Release 0.4 began the restore and did not finish it, so files that it added may remain; nil otherwise.
     package var wasInterrupted: Bool?
 
     package init() {}

@@ -83,6 +83,7 @@ actor RestoreReader {
     }
 
     func read(_ records: [ManifestRecord]) async throws {
+        try await (target as? any UndoableTree)?.expect(records.filter(isWanted))
         for record in records {
             try Task.checkCancellation()
             if let record = isGuest ? GuestRule.record(record) : record { try await read(record) }
