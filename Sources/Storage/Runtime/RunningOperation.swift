@@ -26,7 +26,8 @@ package struct RunningOperation: Codable, Sendable, Equatable {
     /// For operations that can take long, and whose name is not the manual's word.
     private static let nouns = [
         "heal": "repair", "recover": "recovery", "rotate": "key rotation", "compare": "comparison",
-        "filtered-restore": "restore", "undoable-restore": "restore", "restore-changes": "restore preview",
+        "filtered-restore": "restore", "overwrite": "restore", "undoable-restore": "restore",
+        "restore-changes": "restore preview",
         "find": "search", "ask-vault": "search", "index-vault": "indexing", "read": "download",
         "list": "listing", "folder": "listing", "look": "listing", "contents": "listing",
         "import-snapshot": "import", "verify-custody": "custody check", "run-job": "job", "rerun-job": "job",

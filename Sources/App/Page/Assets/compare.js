@@ -15,7 +15,7 @@ async function differences(from, to) {
   const cards = kinds.filter(([, , total]) => report[total] > 0).map(([title, change, total]) => {
     const shown = entries.filter((entry) => entry.change === change);
     const rows = shown.map((entry) => {
-      const name = readable(entry.encodedPath) + (entry.kind === "directory" ? "/" : "");
+      const name = readable(entry.encodedPath) + (entry.kind === "directory" ? "/" : "") + (entry.isLeftOut ? " (not backed up; it may still exist)" : "");
       const isGone = change === "removed" || (change !== "added" && entry.kind !== "directory");
       const back = isGone && button("Restore…", () => restore([{ snapshot: from, entry }]), { class: "link", "aria-label": `Restore the earlier ${name}` });
       return [name, entry.kind === "file" ? bytes(entry.size) : "", back];

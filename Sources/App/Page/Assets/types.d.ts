@@ -83,7 +83,7 @@ interface Snapshot {
 }
 interface Entry {
   kind: string; path: string; encodedPath: string; size: number; modified: number; firstSnapshot?: string;
-  lastSnapshot?: string; snapshots?: number; target?: string; change?: string;
+  lastSnapshot?: string; snapshots?: number; target?: string; change?: string; isLeftOut?: boolean;
 }
 /** A path in a snapshot. */
 interface Item { snapshot: string; entry: Entry }

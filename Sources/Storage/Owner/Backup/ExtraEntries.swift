@@ -2,11 +2,14 @@ import QuloudCore
 
 /// Finds what is in a restore's target and not in the snapshot, for `restore --delete`.
 ///
-/// A manifest does not record what its backup left out, so everything that may have been is spared.
+/// An entry is extra only if the snapshot's backup would have saved it. What today's backups leave out is spared too,
+/// because no snapshot has it.
 package struct ExtraEntries: Sendable {
     package struct Counts: Sendable {
         package var extra = 0
         package var spared = 0
+        /// Of those spared, the entries that would be extra if the snapshot's exclusions were today's.
+        package var doubtful = 0
     }
 
     package enum Scope: Sendable {
@@ -17,37 +20,37 @@ package struct ExtraEntries: Sendable {
     }
 
     package var scope = Scope.unsaved
+    /// Takes today's exclusions for those of a snapshot that records none.
+    package var assumesExclusions = false
     private let snapshot: Snapshot
     private let browser: SnapshotBrowser
     private let tree: any SourceTree
     private let target: SystemPath
-    private let rules: ExcludeRules
-    private let leavesOut: LeftOut
+    private let recorded: BackupScope?
+    private let today: BackupScope
     private let own: OwnData
     private let mounts: Set<SystemPath>
     private let isSelected: @Sendable (TreePath, _ isFolder: Bool) -> Bool
 
-    /// Why the snapshot cannot tell what is extra; nil if it can.
-    /// - Parameter known: unreadable entries that the caller takes care of.
-    package static func doubt(about snapshot: Snapshot, besidesUnread known: Int = 0) -> String? {
-        if snapshot.notes.isPartial { return "is partial" }
-        if snapshot.notes.isRewritten { return "was rewritten without some files" }
-        if snapshot.problems > known { return "lacks files that its backup could not read" }
-        if !snapshot.notes.shrinkMarks.isEmpty { return "was made when much of a folder was missing" }
-        if snapshot.notes.pathListMark != nil { return "was made from a list of paths" }
-        return snapshot.notes.importMark == nil ? nil : "was imported from another program"
+    /// What the snapshot has under the name of a folder in the target.
+    private enum Counterpart {
+        case folder
+        case nothing
+        /// A file or link has that name, or the name of a folder above. The backup cannot have left out what is in it.
+        case file
     }
 
     /// - Parameter task: what a backup of these folders would leave out today.
     package init(
-        of snapshot: Snapshot, in browser: SnapshotBrowser, at target: SystemPath, on tree: any SourceTree,
-        sparing task: BackupTask,
+        of snapshot: Snapshot, _ annex: ManifestAnnex, in browser: SnapshotBrowser, at target: SystemPath,
+        on tree: any SourceTree, sparing task: BackupTask,
         isSelected: @escaping @Sendable (TreePath, _ isFolder: Bool) -> Bool
     ) async {
         (self.snapshot, self.browser, self.tree, self.target, self.isSelected) = (
             snapshot, browser, tree, target, isSelected
         )
-        (rules, leavesOut) = (ExcludeRules(task.excludes), task.leavesOut)
+        recorded = BackupScope(of: snapshot, annex)
+        today = BackupScope(of: snapshot, annex, assuming: task)
         own = await OwnData(of: task, in: tree)
         mounts = await tree.mountPoints()
     }
@@ -66,7 +69,7 @@ package struct ExtraEntries: Sendable {
                 guard try await browser.entry(at: top, in: snapshot)?.kind == .directory,
                     let entry = try? await tree.entry(at: target.appending(top)), entry.kind == .directory
                 else { continue }
-                _ = try await visit(top, entry, in: root, isSaved: true, &counts, take)
+                _ = try await visit(top, entry, saved: .folder, &counts, take)
             }
         }
         return counts
@@ -74,16 +77,17 @@ package struct ExtraEntries: Sendable {
 
     /// - Returns: whether nothing stays in the folder.
     private func visit(
-        _ folder: TreePath, _ entry: SourceEntry, in root: TreePath, isSaved: Bool, _ counts: inout Counts,
+        _ folder: TreePath, _ entry: SourceEntry, saved counterpart: Counterpart, _ counts: inout Counts,
         _ take: (TreePath, SourceEntry) async throws -> Void
     ) async throws -> Bool {
         try Task.checkCancellation()
         let place = target.appending(folder)
         let listed = try await tree.names(in: place)
         if let failure = listed.failure { throw failure }
-        let wanted = Set(await leavesOut.kept(listed.names, in: place, of: tree).map(\.bytes))
-        let ownNames = await own.names(among: listed.names, in: place, of: tree)
-        let saved = isSaved ? try await browser.entries(of: folder, in: snapshot) : []
+        var wanted = await today.kept(listed.names, in: place, of: tree)
+        if let recorded { wanted.formIntersection(await recorded.kept(listed.names, in: place, of: tree)) }
+        wanted.subtract(await own.names(among: listed.names, in: place, of: tree))
+        let saved = counterpart == .folder ? try await browser.entries(of: folder, in: snapshot) : []
         let kinds = Dictionary(saved.map { (Array($0.path.name), $0.kind) }, uniquingKeysWith: { $1 })
         // Some file systems show a restored name in other letters.
         let similar = Set(saved.map { NameFolding.caseless($0.path.name) })
@@ -96,22 +100,30 @@ package struct ExtraEntries: Sendable {
                 || isFolder && (found.stamp.device != entry.stamp.device || mounts.contains(target.appending(path)))
             if let kind = kinds[found.name] {
                 if isFolder, !isForeign, kind == .directory || scope != .unsaved && isSelected(path, false) {
-                    _ = try await visit(path, found, in: root, isSaved: kind == .directory, &counts, take)
+                    _ = try await visit(path, found, saved: kind == .directory ? .folder : .file, &counts, take)
                 }
                 continue
             }
-            if RestoreLeftover.isAside(found) || scope == .inTheWay && isSaved { continue }
+            if RestoreLeftover.isAside(found) || scope == .inTheWay && counterpart == .folder { continue }
             let isAlias =
                 similar.contains(NameFolding.caseless(found.name[...]))
                 ? await isAlias(found, of: saved, in: place) : false
             if isAlias { continue }
-            if isForeign || !wanted.contains(found.name) || ownNames.contains(found.name)
-                || isSpared(found, at: path, in: root, besideSaved: isSaved)
+            // A backup saves a database without the files that SQLite keeps beside it.
+            let isCompanion = DatabaseCompanions.database(of: found.name).map { kinds[$0] == .file } ?? false
+            if isForeign || isCompanion || !wanted.contains(found.name)
+                || isSpared(found, at: path, among: saved, counterpart)
             {
                 counts.spared += 1
                 continue
             }
-            if isFolder, try await !visit(path, found, in: root, isSaved: false, &counts, take) { continue }
+            if recorded == nil, !assumesExclusions, counterpart != .file {
+                counts.spared += 1
+                counts.doubtful += 1
+                continue
+            }
+            let below: Counterpart = counterpart == .file ? .file : .nothing
+            if isFolder, try await !visit(path, found, saved: below, &counts, take) { continue }
             counts.extra += 1
             try await take(path, found)
         }
@@ -127,16 +139,20 @@ package struct ExtraEntries: Sendable {
         return false
     }
 
-    private func isSpared(_ entry: SourceEntry, at path: TreePath, in root: TreePath, besideSaved: Bool) -> Bool {
+    private func isSpared(
+        _ entry: SourceEntry, at path: TreePath, among saved: [SnapshotEntry], _ counterpart: Counterpart
+    ) -> Bool {
         let isFolder = entry.kind == .directory
-        guard isSelected(path, isFolder), leavesOut.takes(entry), !RestoreLeftover.isReserved(entry.name[...]) else {
-            return true
+        guard isSelected(path, isFolder), !RestoreLeftover.isReserved(entry.name[...]) else { return true }
+        let size = entry.kind == .file ? entry.stamp.size : 0
+        for case let scope? in [recorded, today] {
+            if scope.verdict(on: path, isFolder: isFolder, size: size, siblings: saved) != .covered { return true }
         }
-        let (original, top) = (snapshot.base.appending(path), snapshot.base.appending(root))
-        if rules.verdict(on: original, in: top, isDirectory: isFolder).verdict == .leaveOut { return true }
-        // It was here, as it is now, before the backup began, so that backup has left it out.
+        // It was here, as it is now, before the backup began, so that backup has left it out. Deeper down it may have
+        // come with a folder that was moved, but only a record can rule out that the folder was excluded.
+        let isTelling = counterpart == .folder || counterpart == .nothing && recorded == nil
         let changed = Timestamp(seconds: entry.stamp.changedSeconds).advanced(
             by: .nanoseconds(Int64(entry.stamp.changedNanoseconds)))
-        return besideSaved && target == snapshot.base && changed < snapshot.createdAt
+        return isTelling && target == snapshot.base && changed < snapshot.createdAt
     }
 }

@@ -6,7 +6,8 @@ package enum StorageOperations {
         ImportRequest.self, ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
         FailedFilesRequest.self, ExcludePreviewRequest.self,
         // Restore
-        RestoreRequest.self, FilteredRestoreRequest.self, RestorePreviewRequest.self, ListRequest.self,
+        RestoreRequest.self, FilteredRestoreRequest.self, OverwriteRequest.self, RestorePreviewRequest.self,
+        ListRequest.self,
         FindRequest.self, CompareRequest.self, LookRequest.self,
         FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
         RetrievalFaultsRequest.self, NoteRestoresRequest.self, UndoableRestoreRequest.self, RestoreChangesRequest.self,

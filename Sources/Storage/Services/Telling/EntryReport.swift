@@ -25,6 +25,8 @@ package struct EntryReport: Codable, Sendable, Equatable {
     package var snapshots: Int?
     /// In a comparison: how the entry changed.
     package var change: Change?
+    /// In a comparison: the entry counts as removed because the second backup excluded it or could not read it.
+    package var isLeftOut: Bool?
 
     package enum Change: String, Codable, Sendable { case added, removed, content, attributes }
 }

@@ -15,7 +15,8 @@ struct DiffCommand: Command {
             Usage: quloud diff SNAPSHOT SNAPSHOT [options]
 
             Lists the changes from the first snapshot to the second: "+" added, "-" removed, "M" content
-            modified, "T" only metadata changed (such as mode, owner or time).
+            modified, "T" only metadata changed (such as mode, owner or time). "(not backed up)" marks an
+            entry that the second backup excluded or could not read, and that may still exist.
 
             Examples:
               quloud diff photos@2026-11-01 photos@latest

@@ -18,6 +18,8 @@ struct RestoreCommand: Command {
     var isDry = false
     var deletes = false
     var isUndoable = false
+    var forgoesUndo = false
+    var assumesExcludes = false
     var mapsOwners = false
     /// One more disk or bucket to read from.
     var place: String?
@@ -30,7 +32,7 @@ struct RestoreCommand: Command {
             Option("include", letter: "i", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("dry-run", letter: "n"), Option("delete"), Option("undoable"), Option("owners", value: "HOW"),
-            Option("from", value: "PLACE"),
+            Option("from", value: "PLACE"), Option("no-undo"), Option("assume-excludes"),
         ] + StoreOptions.source,
         help: """
             Usage: quloud restore SNAPSHOT [PATH...] --to DIR [options]
@@ -49,12 +51,17 @@ struct RestoreCommand: Command {
               --all               restore the newest snapshot of every backup set, and of every folder
                                   that was backed up outside a set; where they overlap, each file comes
                                   from the newest snapshot that has it, unless a newer one shows that it
-                                  was deleted or moved. Not with patterns, --delete or --dry-run
+                                  was deleted or moved. Not with patterns or --delete
               --overwrite         replace existing files that differ (default: report and skip them), and
-                                  restore the mode, owner and times of existing files and folders
-              --delete            also remove what the snapshot does not have, except excluded paths and
-                                  other mounts. Removed and replaced files are kept; see `quloud restores`
-              --undoable          keep replaced files in the same way, without deleting any
+                                  restore the mode, owner and times of existing files and folders. Replaced
+                                  files are kept for an undo (see `quloud restores`); if the disk cannot
+                                  keep them, the restore warns and goes on
+              --delete            also remove files that the snapshot's backup would have saved, and did
+                                  not find. They are kept for an undo
+              --assume-excludes   with --delete, for a snapshot that does not record what its backup
+                                  excluded: assume today's configuration and the --exclude patterns
+              --undoable          always make the restore undoable, and fail if that is impossible
+              --no-undo           do not keep the files that --overwrite replaces
               --include PATTERN, -i   restore only matching files and folders; may be repeated. A pattern
                                   that starts with "/" matches full paths, and any other one at every depth
               --exclude PATTERN, -e   skip matching files and folders; may be repeated
@@ -77,18 +84,24 @@ struct RestoreCommand: Command {
             throw UsageError("--owners must be \"numbers\" or \"names\"", hint: arguments.helpHint)
         }
         try arguments.refuseBoth("from", "dry-run")
+        try arguments.refuseBoth("no-undo", "undoable")
+        try arguments.refuseBoth("no-undo", "delete")
+        if arguments.flag("assume-excludes"), !arguments.flag("delete") {
+            throw UsageError("--assume-excludes is for --delete", hint: arguments.helpHint)
+        }
         let (place, storeOptions) = (arguments.value("from"), try StoreOptions(arguments, isOwn: false))
         if !StoreSite(place ?? "").isBucket, !storeOptions.isEmpty {
             throw UsageError("these options are for --from s3://BUCKET/PREFIX", hint: arguments.helpHint)
         }
         if arguments.flag("all") {
-            try arguments.refuse(["include", "exclude", "dry-run", "delete"], with: "--all")
+            try arguments.refuse(["include", "exclude", "delete"], with: "--all")
             guard try arguments.nextPathIfAny("SNAPSHOT") == nil else {
                 throw UsageError("--all cannot be combined with a snapshot or paths", hint: arguments.helpHint)
             }
             return RestoreCommand(
                 snapshot: .latest, to: try arguments.required("to", called: "DIR"),
-                overwrite: arguments.flag("overwrite"), isAll: true, isUndoable: arguments.flag("undoable"),
+                overwrite: arguments.flag("overwrite"), isAll: true, isDry: arguments.flag("dry-run"),
+                isUndoable: arguments.flag("undoable"), forgoesUndo: arguments.flag("no-undo"),
                 mapsOwners: owners == "names", place: place,
                 storeOptions: storeOptions)
         }
@@ -98,7 +111,8 @@ struct RestoreCommand: Command {
             snapshot: snapshot, paths: paths, to: try arguments.required("to", called: "DIR"),
             overwrite: arguments.flag("overwrite"), includes: arguments.values("include"),
             excludes: arguments.values("exclude"), isDry: arguments.flag("dry-run"), deletes: arguments.flag("delete"),
-            isUndoable: arguments.flag("undoable"),
+            isUndoable: arguments.flag("undoable"), forgoesUndo: arguments.flag("no-undo"),
+            assumesExcludes: arguments.flag("assume-excludes"),
             mapsOwners: owners == "names",
             place: place, storeOptions: storeOptions)
     }
@@ -119,12 +133,14 @@ extension RestoreCommand {
         if deletes || isUndoable && !isDry { return try await mirror(selection, session) }
         if isDry { return try await preview(selection, session) }
         let report =
-            if includes.isEmpty, excludes.isEmpty {
+            if overwrite, !forgoesUndo {
+                try await perform(OverwriteRequest(selection), session)
+            } else if includes.isEmpty, excludes.isEmpty {
                 try await perform(request, session)
             } else {
                 try await perform(FilteredRestoreRequest(selection), session)
             }
-        try session.conclude(report, text: report.text(.current), report.shortfall)
+        try session.conclude(report, text: report.text(.current) + report.deletion(.current), report.shortfall)
     }
 
     private func perform<Wanted: Operation>(_ operation: Wanted, _ session: Session) async throws -> Wanted.Report {
@@ -141,7 +157,9 @@ extension RestoreCommand {
     }
 
     private func mirror(_ selection: RestoreSelection, _ session: Session) async throws {
-        let (request, output) = (UndoableRestoreRequest(selection, deletes: deletes), session.output)
+        var request = UndoableRestoreRequest(selection, deletes: deletes)
+        request.assumesExclusions = assumesExcludes
+        let output = session.output
         guard isDry else {
             let report = try await perform(request, session)
             return try session.conclude(

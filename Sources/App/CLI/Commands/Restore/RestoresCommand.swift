@@ -17,7 +17,7 @@ struct RestoresCommand: Command {
                    quloud restores undo ID
                    quloud restores discard ID
 
-            The web UI, and `quloud restore` with --delete or --undoable, move what they replace into a folder
+            The web UI, and `quloud restore` with --overwrite or --delete, move what they replace into a folder
             .quloud-aside on the same disk, where they stay for \(UndoableRestore.keptDays) days. undo puts them back, and moves the
             restored files aside in turn; it leaves files that have changed since, and then exits with 3.
             discard deletes the replaced files now, to free their space.

@@ -34,14 +34,15 @@ extension EntryReport {
             case .attributes: "T"
             case nil: " "
             }
-        return "\(sign) \(path.text)\(kind == .directory ? "/" : "")"
+        return "\(sign) \(path.text)\(kind == .directory ? "/" : "")" + (isLeftOut == true ? "  (not backed up)" : "")
     }
 }
 
 extension CompareReport {
     package var text: String {
         let parts = [
-            (added, "added"), (removed, "removed"), (changed, "changed"), (touched, "with only metadata changed"),
+            (added, "added"), (removed - (leftOut ?? 0), "removed"), (leftOut ?? 0, "excluded or unreadable"),
+            (changed, "changed"), (touched, "with only metadata changed"),
         ]
         let named = parts.filter { $0.0 > 0 }.map { "\(HumanText.number($0.0)) \($0.1)" }
         return named.isEmpty ? "nothing changed" : named.joined(separator: ", ")

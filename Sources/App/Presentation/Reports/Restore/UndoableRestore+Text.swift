@@ -19,15 +19,16 @@ extension [UndoableRestore] {
 
 extension UndoReport {
     package var text: String {
-        let done =
-            "put back \(HumanText.count(returned, "file")), and moved \(HumanText.count(removed, "restored file")) aside"
-        guard wasInterrupted == true else { return done }
-        return done
-            + "; that restore did not finish, and if a power cut ended it, the last files that it added may remain"
+        "put back \(HumanText.count(returned, "file")), and moved \(HumanText.count(removed, "restored file")) aside"
     }
 
     package var shortfall: Failure? {
-        guard problems > 0 else { return nil }
+        guard problems > 0 else {
+            guard wasInterrupted == true else { return nil }
+            return Failure(
+                .partly, "an earlier release began that restore, and did not finish it",
+                hint: "if a power cut ended it, look for the last files that it added, and delete them")
+        }
         let summary =
             "\(HumanText.count(problems, "file or folder was", "files or folders were")) not put back as before"
         return Failure(
@@ -65,7 +66,7 @@ extension RestoreChangesReport {
 }
 
 extension RestoreReport {
-    /// Of `quloud restore --delete` and `--undoable`.
+    /// What was deleted, and how to undo it.
     package func deletion(_ time: TimeText) -> String {
         let undo =
             undoable.map {

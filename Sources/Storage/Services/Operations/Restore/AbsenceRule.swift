@@ -1,8 +1,8 @@
 import QuloudCore
 import QuloudOwner
 
-/// Why a snapshot lacks an entry that an older, overlapping one has. A manifest does not record what its backup
-/// excluded, so an entry counts as deleted only if nothing else explains its absence.
+/// Why a snapshot lacks an entry that an older, overlapping one has. An entry counts as deleted only if the snapshot
+/// records that its backup would have saved it.
 struct AbsenceRule: Sendable {
     enum Verdict: Sendable, Equatable {
         case deleted
@@ -17,47 +17,30 @@ struct AbsenceRule: Sendable {
         var path: TreePath
         var isFolder = false
         var size: Int64 = 0
+        /// The first two entries that the newer snapshot has in the folder.
+        var siblings: [SnapshotEntry] = []
         /// False if the folder has the same modification time in both snapshots.
         var hasFolderChanged = true
-        var isFolderEmpty = false
         /// Its modification time is from before the older snapshot, as that of a mount point without its disk is.
         var isFolderOld = false
-        var hasCacheTag = false
         /// It is, or contains, a path of a set that is still configured.
         var isStillBackedUp = false
-        /// It is on this machine now, so an exclusion that has been lifted since may explain the gap.
-        var isPresent = false
     }
 
-    /// What the newer backup leaves out, according to today's configuration.
-    struct Exclusions: Sendable {
-        var rules = ExcludeRules([])
-        var filesAbove: Int64?
-        var mayStopAtMounts = true
-    }
-
-    let newer: Snapshot
-    /// The entries that its backup could not read, as far as it names them.
-    let unread: [TreePath]
-    /// nil if they are not known.
-    let exclusions: Exclusions?
+    /// Of the newer snapshot; nil if its exclusions are neither recorded nor configured.
+    let scope: BackupScope?
+    /// See `BackupScope.doubt`.
+    let doubt: String?
 
     func verdict(on gap: Gap) -> Verdict {
-        guard gap.hasFolderChanged, !gap.hasCacheTag, !isExcluded(gap) else { return .excluded }
-        if let doubt = ExtraEntries.doubt(about: newer, besidesUnread: unread.count) { return .unknown("it \(doubt)") }
-        if unread.contains(where: { $0.contains(gap.path) }) { return .unknown("its backup could not read it") }
-        guard let exclusions else { return .unknown("it does not record what its backup excluded") }
-        if gap.isFolderEmpty, exclusions.mayStopAtMounts || gap.isFolderOld {
+        let seen = scope?.verdict(on: gap.path, isFolder: gap.isFolder, size: gap.size, siblings: gap.siblings)
+        guard gap.hasFolderChanged, seen != .excluded else { return .excluded }
+        if let doubt { return .unknown("it \(doubt)") }
+        if seen == .unread { return .unknown("its backup could not read it") }
+        guard scope?.isRecorded == true else { return .unknown("it does not record what its backup excluded") }
+        if gap.siblings.isEmpty, gap.isFolderOld {
             return .unknown("its folder is empty there, and may be a mount point")
         }
-        if gap.isPresent { return .unknown("it is on this machine now") }
         return gap.isStillBackedUp ? .unknown("a backup set still names it") : .deleted
-    }
-
-    private func isExcluded(_ gap: Gap) -> Bool {
-        guard let exclusions, let root = newer.roots.first(where: { $0.contains(gap.path) }) else { return false }
-        if !gap.isFolder, gap.size > exclusions.filesAbove ?? .max { return true }
-        return exclusions.rules.leavesOut(
-            newer.base.appending(gap.path), in: newer.base.appending(root), isDirectory: gap.isFolder)
     }
 }

@@ -128,35 +128,29 @@ actor Overlap {
         gap.hasFolderChanged =
             before?.modifiedSeconds != folder.attributes.modifiedSeconds
             || before?.modifiedNanoseconds != folder.attributes.modifiedNanoseconds
-        let content = try await browser.entries(of: folder.path, in: snapshot, limit: 2)
-        gap.isFolderEmpty = content.isEmpty
+        gap.siblings = try await browser.entries(of: folder.path, in: snapshot, limit: 2)
         gap.isFolderOld = folder.attributes.modifiedSeconds < older.createdAt.seconds
-        gap.hasCacheTag = content.map { Array($0.path.name) } == [Array("CACHEDIR.TAG".utf8)]
         gap.isStillBackedUp =
             owner.sets.all.contains { $0.name == older.notes.set } && older.roots.contains(where: path.contains)
-        gap.isPresent = (try? await owner.tree.entry(at: older.base.appending(path))) != nil
         return gap
     }
 
     private func rule(of snapshot: Snapshot) async throws -> AbsenceRule {
         if let known = rules[snapshot.id] { return known }
-        let unread = try await owner.browser.annex(of: snapshot).problems.map(\.path)
-        let rule = AbsenceRule(newer: snapshot, unread: unread, exclusions: await exclusions(of: snapshot))
+        let annex = try await owner.browser.annex(of: snapshot)
+        var scope = BackupScope(of: snapshot, annex)
+        if scope == nil, let task = await configuredTask(of: snapshot) {
+            scope = BackupScope(of: snapshot, annex, assuming: task)
+        }
+        let rule = AbsenceRule(scope: scope, doubt: BackupScope.doubt(about: snapshot, annex))
         rules[snapshot.id] = rule
         return rule
     }
 
-    private func exclusions(of snapshot: Snapshot) async -> AbsenceRule.Exclusions? {
-        guard !snapshot.notes.tags.contains(SnapshotNotes.excludesTag) else { return nil }
-        guard !snapshot.notes.set.isEmpty else {
-            return AbsenceRule.Exclusions(rules: ExcludeRules(await owner.task(backingUp: [], without: []).excludes))
-        }
-        // After a recovery, the set or its exclude file may not be back yet.
-        guard let set = owner.sets.all.first(where: { $0.name == snapshot.notes.set }),
-            let (task, settings) = try? await owner.work(of: set, forcesReading: false, label: "")
-        else { return nil }
-        return AbsenceRule.Exclusions(
-            rules: ExcludeRules(task.excludes), filesAbove: task.leavesOut.filesAbove,
-            mayStopAtMounts: settings.oneFileSystem || set.takesBtrfsSnapshot || !set.locations.isEmpty)
+    /// After a recovery, the set or its exclude file may not be back yet.
+    private func configuredTask(of snapshot: Snapshot) async -> BackupTask? {
+        guard !snapshot.notes.set.isEmpty else { return await owner.task(backingUp: [], without: []) }
+        guard let set = owner.sets.all.first(where: { $0.name == snapshot.notes.set }) else { return nil }
+        return try? await owner.work(of: set, forcesReading: false, label: "").0
     }
 }

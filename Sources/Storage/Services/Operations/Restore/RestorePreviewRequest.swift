@@ -14,11 +14,36 @@ package struct RestorePreviewRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestorePreviewReport {
         let (owner, request) = (try node.owner(), selection.restore)
-        let choice = try await request.choose(of: owner)
+        let parts = try await request.parts(of: owner)
+        let newest = parts[0].choice.snapshot
+        var total = RestorePreviewReport(
+            snapshot: newest.id.description, takenAt: newest.createdAt.milliseconds, target: request.target,
+            overwrite: request.overwrite)
+        for part in parts {
+            let snapshot = part.choice.snapshot
+            if let refusal = request.refusal(of: snapshot, called: part.name) {
+                emit(.note(refusal))
+                continue
+            }
+            let before = total
+            try await count(part, in: &total, owner, emit: emit)
+            guard request.all == true else { continue }
+            for note in await part.overlap?.notes ?? [] { emit(.note(note)) }
+            let outdated = await part.overlap?.deletedCount ?? 0
+            let own = RestoreReport.Part(
+                name: part.name, snapshot: snapshot.id.description, takenAt: snapshot.createdAt.milliseconds,
+                files: total.files - before.files, bytes: total.bytes - before.bytes, problems: 0,
+                outdated: outdated > 0 ? outdated : nil)
+            total.parts = (total.parts ?? []) + [own]
+        }
+        return total
+    }
+
+    private func count(
+        _ part: RestorePart, in report: inout RestorePreviewReport, _ owner: OwnerService, emit: @escaping Emit
+    ) async throws {
+        let (choice, request) = (part.choice, selection.restore)
         try await choice.warn(owner, emit: emit)
-        var report = RestorePreviewReport(
-            snapshot: choice.snapshot.id.description, takenAt: choice.snapshot.createdAt.milliseconds,
-            target: request.target, overwrite: request.overwrite)
         let target = try? await owner.tree.resolve(request.target.bytes)
         let filter = try selection.filter()
         func isSelected(_ path: TreePath) -> Bool {
@@ -27,7 +52,7 @@ package struct RestorePreviewRequest: Operation {
         var brought: Set<TreePath> = []
         var listing = EntryListing(emit)
         var heirs = AccountHeirs()
-        try await selection.walk(choice, in: owner.browser) { entry in
+        try await part.walk(selection, in: owner.browser) { entry in
             heirs.count(entry.attributes)
             if lists { try await listing.add(EntryReport(entry, base: choice.snapshot.base)) }
             // Of the names of one file, the first that is selected brings the content.
@@ -43,7 +68,6 @@ package struct RestorePreviewRequest: Operation {
         for warning in await heirs.warnings(annex, accounts, in: owner.context) {
             emit(.note(NoteReport(isWarning: true, text: warning)))
         }
-        return report
     }
 }
 
@@ -57,4 +81,6 @@ package struct RestorePreviewReport: Codable, Sendable, Equatable {
     package var bytes: Int64 = 0
     /// Files whose name already exists in the target. Their contents were not compared.
     package var existing = 0
+    /// With `--all`: each snapshot that would be restored. The counts above are their totals.
+    package var parts: [RestoreReport.Part]?
 }

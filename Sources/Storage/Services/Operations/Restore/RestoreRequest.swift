@@ -115,12 +115,9 @@ package struct RestoreRequest: Operation {
             var superseded: Restore.Superseded?
             if let overlap { superseded = { await overlap.supersedes($0, isFolder: $1) } }
             let name = Wording.enumeration(RestorePlan.names(of: step, among: steps))
-            // The image of a disk would fill the system's own.
-            guard !step.snapshot.isOfDevice || !SystemPath.normalised(target.bytes).isEmpty else {
-                let command = "quloud dump \(step.snapshot.id.short) \(Wording.argument(name))"
-                let text = "not restored: this is the image of a disk; redirect `\(command)` to that disk"
+            if let refusal = refusal(of: step.snapshot, called: name) {
                 total.problems += 1
-                emit(.note(NoteReport(isWarning: true, subject: name, text: text)))
+                emit(.note(refusal))
                 continue
             }
             do {
@@ -199,8 +196,8 @@ package struct RestoreRequest: Operation {
             shrunk: shrunk.isEmpty ? nil : shrunk)
         report.kept = done.kept > 0 ? done.kept : nil
         report.caveats = caveats.isEmpty ? nil : caveats
-        if report.wholeSets != nil, SystemPath.normalised(target.bytes).isEmpty {
-            do { try node.restoreHold?.release(set) } catch {
+        if filter == nil, SystemPath.normalised(target.bytes).isEmpty {
+            do { try await updateHold(after: done, of: chosen, isWhole: hasAllRoots, in: node) } catch {
                 let text = "the schedule of \(set) may stay on hold: \(Failure(explaining: error).message)"
                 emit(.note(NoteReport(isWarning: true, text: text)))
             }

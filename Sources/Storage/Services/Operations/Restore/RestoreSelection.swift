@@ -15,6 +15,11 @@ package struct RestoreSelection: Codable, Sendable, Equatable {
 
     func filter() throws(Failure) -> RestoreFilter { try RestoreFilter(includes: includes, excludes: excludes) }
 
+    func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
+        if includes.isEmpty, excludes.isEmpty { return try await restore.run(in: node, emit: emit) }
+        return try await FilteredRestoreRequest(self).run(in: node, emit: emit)
+    }
+
     /// Hands over each entry that is selected.
     /// - Throws: `Failure` if the patterns leave none.
     func walk(

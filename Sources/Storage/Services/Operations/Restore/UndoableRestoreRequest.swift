@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudOwner
 
-/// A restore that keeps what it replaces: the web UI's, and `quloud restore --delete`.
+/// A restore that keeps what it replaces: the web UI's, and `quloud restore` with --overwrite or --delete.
 package struct UndoableRestoreRequest: Operation {
     package static let name = "undoable-restore"
     package static let fabricNeed = FabricNeed.always
@@ -10,6 +10,8 @@ package struct UndoableRestoreRequest: Operation {
     package var selection: RestoreSelection
     /// Also moves aside what the snapshot does not have.
     package var deletes: Bool
+    /// A snapshot that does not record its exclusions had today's, and those of the selection.
+    package var assumesExclusions = false
 
     package init(_ selection: RestoreSelection, deletes: Bool = false) {
         (self.selection, self.deletes) = (selection, deletes)
@@ -19,13 +21,15 @@ package struct UndoableRestoreRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
         let (owner, request) = (try node.owner(), selection.restore)
-        let choices = try await request.choices(of: owner)
+        let choices = try await request.parts(of: owner).map(\.choice)
         let target = await owner.tree.resolvePresent(request.target.bytes)
-        let extras = deletes ? try await selection.extras(of: choices[0], at: target, owner) : nil
+        let extras =
+            deletes
+            ? try await selection.extras(of: choices[0], at: target, assumesExclusions: assumesExclusions, owner) : nil
         let tops = choices.flatMap { $0.snapshot.roots }.map(target.appending)
         let plan = UndoablePlan(
             title: request.title(of: choices), target: target, overwrites: request.overwrite, tops: tops)
-        return try await node.undoably(plan) { node, tree in
+        return try await node.undoably(plan, emit: emit) { node, tree in
             var cleared = 0
             if var blocking = extras, request.overwrite {
                 blocking.scope = .inTheWay
@@ -35,13 +39,8 @@ package struct UndoableRestoreRequest: Operation {
             var fixed = selection
             // A backup that ends meanwhile must not change what is compared.
             if deletes { fixed.restore.snapshot = choices[0].snapshot.id.description }
-            var report =
-                if fixed.includes.isEmpty, fixed.excludes.isEmpty {
-                    try await fixed.restore.run(in: node, emit: emit)
-                } else {
-                    try await FilteredRestoreRequest(fixed).run(in: node, emit: emit)
-                }
-            if let extras { try await delete(extras, in: choices[0].paths, from: tree, &report, emit) }
+            var report = try await fixed.run(in: node, emit: emit)
+            if let extras { try await delete(extras, of: choices[0], from: tree, &report, emit) }
             if cleared > 0 { report.deleted = (report.deleted ?? 0) + cleared }
             if tree.hasRefused { report.rootCommand = request.rootCommand(for: choices) }
             return report
@@ -49,7 +48,7 @@ package struct UndoableRestoreRequest: Operation {
     }
 
     private func delete(
-        _ extras: ExtraEntries, in paths: [TreePath], from tree: any UndoableTree, _ report: inout RestoreReport,
+        _ extras: ExtraEntries, of choice: SnapshotChoice, from tree: any UndoableTree, _ report: inout RestoreReport,
         _ emit: Emit
     ) async throws {
         // An extra file may be the only copy of one that could not be restored.
@@ -61,7 +60,7 @@ package struct UndoableRestoreRequest: Operation {
                 ))
         }
         var (deleted, failed) = (0, 0)
-        let counts = try await extras.run(in: paths) { path, _ in
+        let counts = try await extras.run(in: choice.paths) { path, _ in
             do {
                 try await tree.setAside(path)
                 deleted += 1
@@ -74,6 +73,7 @@ package struct UndoableRestoreRequest: Operation {
             }
         }
         try await tree.sync()
+        if let warning = counts.warning(about: choice.snapshot) { emit(.note(warning)) }
         (report.deleted, report.spared, report.problems) = (deleted, counts.spared, report.problems + failed)
     }
 }
@@ -81,7 +81,8 @@ package struct UndoableRestoreRequest: Operation {
 extension NodeServices {
     /// Runs a restore through the helper, whatever target it opens.
     package func undoably(
-        _ plan: UndoablePlan, _ restore: (NodeServices, any UndoableTree) async throws -> RestoreReport
+        _ plan: UndoablePlan, emit: Emit = { _ in },
+        _ restore: (NodeServices, any UndoableTree) async throws -> RestoreReport
     ) async throws -> RestoreReport {
         let helper = try requiredHelper()
         let tree: any UndoableTree
@@ -102,20 +103,26 @@ extension NodeServices {
             return report
         } catch {
             await tree.close()
+            if let kept = try? await helper.restores().first(where: { $0.id == tree.id }) {
+                emit(.note(kept.failureNote))
+            }
             throw error
         }
     }
 }
 
-extension RestoreRequest {
-    /// Each snapshot that it restores.
-    func choices(of owner: OwnerService) async throws -> [SnapshotChoice] {
-        guard all == true else { return [try await choose(of: owner)] }
-        let steps = RestorePlan.everything(in: try await owner.context.catalog.allSnapshots())
-        guard !steps.isEmpty else { throw SnapshotChoice.noSnapshots }
-        return steps.map { SnapshotChoice(snapshot: $0.snapshot, paths: $0.paths) }
+extension UndoableRestore {
+    fileprivate var failureNote: NoteReport {
+        let name = id.prefix(8)
+        var text = "`quloud restores undo \(name)` takes back what this restore has changed"
+        if let bytes = setAsideBytes, bytes > 0 {
+            text += "; the replaced files take \(Wording.bytes(bytes)) until `quloud restores discard \(name)`"
+        }
+        return NoteReport(isWarning: true, text: text)
     }
+}
 
+extension RestoreRequest {
     fileprivate func title(of choices: [SnapshotChoice]) -> String {
         let paths = choices.flatMap { $0.paths.isEmpty ? $0.snapshot.roots : $0.paths }
         let what = all == true ? "everything" : paths.count == 1 ? "/\(paths[0])" : Wording.count(paths.count, "item")
@@ -132,40 +139,5 @@ extension RestoreRequest {
             (overwrite ? ["--overwrite", "--undoable"] : []) + (mapsOwners == true ? ["--owners", "names"] : [])
         return (["sudo", "quloud", "restore"] + what + ["--to", Wording.argument(bytes: target.bytes)] + options)
             .joined(separator: " ")
-    }
-}
-
-extension RestoreSelection {
-    /// - Throws: `Failure` if the snapshot cannot tell what is extra.
-    func extras(of choice: SnapshotChoice, at target: SystemPath, _ owner: OwnerService) async throws -> ExtraEntries {
-        let snapshot = choice.snapshot
-        let set = owner.sets.all.first { $0.name == snapshot.notes.set }
-        let hasUnknownExcludes =
-            snapshot.notes.tags.contains(SnapshotNotes.excludesTag) || set == nil && !snapshot.notes.set.isEmpty
-        func refusal(_ doubt: String, hint: String = "restore without --delete, or choose another snapshot") -> Failure
-        {
-            Failure(
-                .usage, "--delete cannot tell which files are extra: snapshot \(snapshot.id.short) \(doubt)",
-                hint: "nothing was changed; \(hint)")
-        }
-        if let doubt = ExtraEntries.doubt(about: snapshot) { throw refusal(doubt) }
-        if hasUnknownExcludes, excludes.isEmpty {
-            throw refusal("does not record what its backup excluded", hint: "give the same patterns with --exclude")
-        }
-        // As from a disk that was not mounted.
-        for root in snapshot.roots where choice.paths.isEmpty || choice.paths.contains(where: { $0.contains(root) }) {
-            guard try await owner.browser.entry(at: root, in: snapshot)?.kind == .directory,
-                try await owner.browser.entries(of: root, in: snapshot, isDeep: true, after: nil, limit: 1).isEmpty
-            else { continue }
-            throw refusal("has nothing in \(RawText(bytes: snapshot.base.appending(root)))")
-        }
-        let task =
-            if let set { try await owner.work(of: set, forcesReading: false, label: "").0 } else {
-                await owner.task(backingUp: [], without: [])
-            }
-        let filter = try filter()
-        return await ExtraEntries(of: snapshot, in: owner.browser, at: target, on: owner.tree, sparing: task) {
-            filter.matches($0, isFolder: $1)
-        }
     }
 }

@@ -1,0 +1,116 @@
+import QuloudCore
+import QuloudOwner
+
+/// What a restore would add and replace, judged by sizes and times.
+struct ChangeForecast {
+    let choices: [SnapshotChoice]
+    /// Free of links.
+    let target: SystemPath
+    private(set) var report: RestoreChangesReport
+    /// Places where replaced files would be kept: the top of each snapshot, and a folder on each disk.
+    let folders: Set<SystemPath>
+
+    init(of selection: RestoreSelection, fence: RestoreFence?, in node: NodeServices, emit: Emit) async throws {
+        let (owner, request) = (try node.owner(), selection.restore)
+        let all = try await request.parts(of: owner)
+        let parts = all.filter { request.refusal(of: $0.choice.snapshot, called: $0.name) == nil }
+        let target = await owner.tree.resolvePresent(request.target.bytes)
+        var tally = ChangeTally(
+            tree: owner.tree, helper: try node.requiredHelper(),
+            forecast: fence.map { FenceForecast($0, tree: owner.tree) }, target: target, overwrites: request.overwrite)
+        var warnings: [String] = []
+        for part in parts {
+            try await part.choice.warn(owner, emit: emit)
+            let annex = try await owner.browser.annex(of: part.choice.snapshot)
+            let accounts = request.mapsOwners == true ? await AccountMap(annex, in: owner.context) : AccountMap()
+            var heirs = AccountHeirs()
+            try await part.walk(selection, in: owner.browser) { entry in
+                let isWritten = try await tally.add(entry, accounts.apply(to: entry.attributes))
+                if isWritten { heirs.count(entry.attributes) }
+            }
+            warnings += await heirs.warnings(annex, accounts, in: owner.context)
+        }
+        (choices, self.target, report) = (all.map(\.choice), target, tally.report)
+        folders = Set((parts.flatMap(\.choice.snapshot.roots) + tally.firstFolders).map(target.appending))
+        if !warnings.isEmpty { report.warnings = warnings }
+        if report.refused.count > 0 { report.rootCommand = request.rootCommand(for: choices) }
+    }
+}
+
+private struct ChangeTally {
+    let tree: any SourceTree
+    let helper: any RestoreHelper
+    var forecast: FenceForecast?
+    let target: SystemPath
+    let overwrites: Bool
+    var report = RestoreChangesReport()
+    /// A folder that is not there, so that nothing in it needs a look.
+    var missing: TreePath?
+    /// The folder of the last entry that needed space, and its place among the disks.
+    var last: (folder: TreePath, disk: Int)?
+    /// One for each disk.
+    var firstFolders: [TreePath] = []
+
+    /// - Returns: whether it would be written.
+    mutating func add(_ entry: SnapshotEntry, _ attributes: EntryAttributes) async throws -> Bool {
+        let place = target.appending(entry.path)
+        let found = missing?.contains(entry.path) == true ? nil : try? await tree.entry(at: place)
+        let absolute = TreePath(Array(place.dropFirst())) ?? .base
+        guard entry.kind != .directory else {
+            guard found == nil else { return false }
+            guard missing?.contains(entry.path) != true else { return true }
+            missing = entry.path
+            if await forecast?.refusesFolder(absolute) == true { report.refused.add(place, 0) }
+            return true
+        }
+        let (kind, size) = (SourceEntry.Kind(entry.kind), entry.original == nil ? entry.size : 0)
+        if let found, found.kind == kind, kind != .file || found.stamp.size == entry.size,
+            found.attributes.differences(from: attributes, isLink: kind != .file).isEmpty
+        {
+            // SQLite's log has the changes that a database's file lacks, and the restore moves it aside.
+            let log = place + Array("-wal".utf8)
+            if overwrites, size > 0, size % 512 == 0, let found = try? await tree.entry(at: log), found.stamp.size > 0 {
+                report.replaced.add(log, found.stamp.size)
+            }
+            report.unchanged.add(place, size)
+            return false
+        }
+        guard found == nil || overwrites else {
+            report.kept.add(place, size)
+            return false
+        }
+        if await forecast?.refuses(kind, attributes, at: absolute, replacing: found) == true {
+            report.refused.add(place, size)
+            return false
+        }
+        if found == nil { report.added.add(place, size) } else { report.replaced.add(place, size) }
+        try await count(size, in: missing.flatMap { $0.contains(entry.path) ? $0 : nil } ?? entry.path.parent)
+        return true
+    }
+
+    /// Replaced files are kept, so they free nothing.
+    private mutating func count(_ size: Int64, in folder: TreePath) async throws {
+        if last?.folder != folder {
+            let (mount, free) = try await helper.room(at: target.appending(folder))
+            let name = RawText(bytes: mount.isEmpty ? [UInt8(ascii: "/")] : mount)
+            if !report.disks.contains(where: { $0.mount == name }) {
+                report.disks.append(.init(mount: name, neededBytes: 0, freeBytes: free))
+                firstFolders.append(folder)
+            }
+            last = report.disks.firstIndex { $0.mount == name }.map { (folder, $0) }
+        }
+        if let last { report.disks[last.disk].neededBytes += (size + 4095) / 4096 * 4096 }
+    }
+}
+
+extension SourceEntry.Kind {
+    fileprivate init(_ kind: SnapshotEntry.Kind) {
+        self =
+            switch kind {
+            case .file: .file
+            case .directory: .directory
+            case .symlink(let target): .symlink(target: target)
+            case .special(let special): .special(special)
+            }
+    }
+}
