@@ -175,6 +175,8 @@ package struct Configuration: Sendable, Equatable {
         package var readTimeout = Duration.seconds(120)
         package var readOnly = false
         package var rotateAfter = Duration.seconds(730 * 86_400)
+        package var savesBucketKeys = false
+        package var savesDatabasePasswords = false
     }
 
     /// A `[[backup]]`.

@@ -188,6 +188,20 @@ extension ConfigurationKey {
         .duration(
             "owner", "rotate_after", \.owner.rotateAfter, in: .zero...(.seconds(3660 * 86_400)),
             "Status reminds you to run `quloud key rotate` when a vault's keys are this old. 0s disables the reminder."),
+        .flag(
+            "owner", "save_bucket_keys", \.owner.savesBucketKeys,
+            """
+            Whether a recovery brings back the access keys of your buckets. Anybody with the recovery phrase and one \
+            replica could then erase those buckets.
+            """
+        ),
+        .flag(
+            "owner", "save_database_passwords", \.owner.savesDatabasePasswords,
+            """
+            Whether a recovery brings back the passwords for dumps. Anybody with the recovery phrase and one replica \
+            could then log in to those databases.
+            """
+        ),
         .choice(
             "owner", "chunking", \.owner.chunking,
             """

@@ -4,12 +4,44 @@ import QuloudCrypto
 /// Its stored form is TOML with the keys of `node.toml`, without those that have their default.
 package struct PortableSettings: Sendable {
     private let configuration: Configuration
+    /// Why some of the stored settings were left out, such as keys of a later version.
+    package private(set) var skipped: [String] = []
 
     package init(_ configuration: Configuration) { self.configuration = configuration }
 
+    /// Leaves out each key that this version refuses, and each section that is of no use without it.
+    /// - Throws: for what is not TOML, or cannot be blamed on a line.
     package init(stored: [UInt8], paths: ConfigurationPaths) throws(ConfigurationError) {
-        let file = ConfigurationFile(name: "the saved settings", directory: "/", bytes: stored)
-        configuration = try Configuration.resolve(file: file, paths: paths)
+        var lines = stored.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        var round = 0
+        while true {
+            let bytes = Array(lines.joined(separator: [UInt8(ascii: "\n")]))
+            do {
+                let file = ConfigurationFile(name: "the saved settings", directory: "/", bytes: bytes)
+                configuration = try Configuration.resolve(file: file, paths: paths)
+                return
+            } catch {
+                round += 1
+                guard round <= Self.roundsMax, (try? TOMLDocument.entries(of: bytes)) != nil else { throw error }
+                for problem in error.problems {
+                    guard case .file(_, let line) = problem.origin, lines.indices.contains(line - 1) else {
+                        throw error
+                    }
+                    Self.erase(line - 1, from: &lines)
+                    skipped.append(problem.message)
+                }
+            }
+        }
+    }
+
+    /// A key can take its section along, and that can leave another key without meaning.
+    private static let roundsMax = 8
+
+    /// A header takes its keys along, or they would join the section before it.
+    private static func erase(_ index: Int, from lines: inout [ArraySlice<UInt8>]) {
+        func isHeader(_ line: ArraySlice<UInt8>) -> Bool { line.first == UInt8(ascii: "[") }
+        let next = isHeader(lines[index]) ? lines[(index + 1)...].firstIndex(where: isHeader) : index + 1
+        for line in index..<(next ?? lines.count) { lines[line] = [] }
     }
 
     /// These describe one machine: its files, its addresses, its roles and how it reaches the broker.

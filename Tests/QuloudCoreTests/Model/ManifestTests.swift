@@ -176,7 +176,7 @@ import Testing
             #expect(throws: WireError.self) { try HeadContent(encoded: Array(head.encoded.prefix(count))) }
         }
         #expect(throws: WireError.newerVersion(2)) { try SnapshotList(encoded: [2] + list.dropFirst()) }
-        #expect(throws: WireError.newerVersion(3)) { try HeadContent(encoded: [3] + head.encoded.dropFirst()) }
+        #expect(throws: WireError.newerVersion(5)) { try HeadContent(encoded: [5] + head.encoded.dropFirst()) }
         var newer = root.encoded
         newer[4] = 5
         #expect(throws: WireError.newerVersion(5)) { try ManifestRoot(encoded: newer) }

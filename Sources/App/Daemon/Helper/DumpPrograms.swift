@@ -40,9 +40,7 @@ package struct DumpPrograms: DumpRunner {
         while try await !read(1 << 16).isEmpty {}
     }
 
-    private func file(of source: DumpSource) -> SystemPath {
-        Array("\(directory.credentials)/dump-\(SHA256.hash(Array(source.login.utf8)).hex.prefix(32))".utf8)
-    }
+    private func file(of source: DumpSource) -> SystemPath { Array(directory.passwordFile(of: source).utf8) }
 
     /// An empty one removes it. It blocks.
     package func save(password: String, for source: DumpSource) throws {

@@ -10,9 +10,7 @@ struct BrowserEdit {
     let directory: DataDirectory
 
     /// Where the token of a channel is kept.
-    func secretFile(ofChannel name: String) -> String {
-        directory.path + "/notify-\(SHA256.hash(Array(name.utf8)).hex.prefix(16)).secret"
-    }
+    func secretFile(ofChannel name: String) -> String { directory.secretFile(ofChannel: name) }
 
     func make(_ change: SettingsChange, in edit: inout ConfigurationEdit) throws {
         let before = try edit.before(paths)

@@ -21,8 +21,9 @@ struct Surroundings: Sendable {
         }
         (status.isBrokerAway, status.isBrokerRefusing) = (broker?.isAway, broker?.isRefusing)
         if configuration.owner.enabled, !directory.hasOwner || directory.isRecovering { status.isOwnerMissing = true }
-        let problems = Self.problems(of: configuration.notifies.map(\.secretFile).filter { !$0.isEmpty })
+        let problems = configuration.channelFiles.compactMap(Self.problem)
         status.notifierProblems = problems.isEmpty ? nil : problems.map(\.message)
+        status.notifierHints = problems.isEmpty ? nil : problems.map { $0.hint ?? "" }
         if configuration.notifies.contains(where: { !$0.mail.isEmpty && $0.smtp.isEmpty }), !Self.hasSendmail {
             status.isSendmailMissing = true
         }
@@ -47,6 +48,16 @@ struct Surroundings: Sendable {
             }
         }
         return secrets + certificates
+    }
+
+    private static func problem(of file: NamedFile) -> Failure? {
+        do throws(FileReadError) {
+            try BoundedFile.checkSecret(file.path)
+            return nil
+        } catch {
+            return error.reason == .system(ENOENT)
+                ? Failure(.failed, error.description, hint: file.hint) : error.failure
+        }
     }
 
     private static func problems(of secretFiles: [String]) -> [Failure] {

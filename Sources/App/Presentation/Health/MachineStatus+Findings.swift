@@ -69,8 +69,8 @@ extension MachineStatus {
             Finding(
                 .attention, .messagesStuck, of: "secret file \(number + 1)",
                 "cannot send notifications: \(SafeText.line(problem))",
-                hint: "make sure that the file exists, has mode 0600 and belongs to the node's user; "
-                    + "then run `quloud notify test`")
+                hint: SafeText.line(notifierHints?.dropFirst(number).first ?? "check the file")
+                    + "; then run `quloud notify test`")
         } + (isSendmailMissing == true ? [Self.noSendmail] : [])
     }
 

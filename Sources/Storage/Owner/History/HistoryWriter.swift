@@ -110,9 +110,12 @@ package struct HistoryWriter: Sendable {
         let list = SnapshotList(
             snapshots: snapshots, history: try await context.catalog.history(), ring: try await context.vaults.sealed(),
             custody: custody.part)
+        var content = try await submit(list, placing: place)
+        let files = try await FileKeeper(context).sealedForNextHead()
+        if !files.isEmpty { content.files = try await place(files[...]) }
         return Draft(
             change: change, previous: previous, adding: adding, forgetting: forgetting,
-            content: try await submit(list, placing: place), custody: custody.addition)
+            content: content, custody: custody.addition)
     }
 
     /// What the custody log says of a change.

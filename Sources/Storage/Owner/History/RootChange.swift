@@ -20,6 +20,7 @@ package struct RootChange: Sendable {
         try await HistoryGuard(former).check()
         try await former.vaults.rotateAll(for: next.keys)
         try await next.vaults.succeed(former.vaults)
+        try await FileKeeper(former).handOver(to: next)
         let written = try await HistoryWriter(next).write(.keys)
         // Those were heads of other keys, so a holder that has none of the new ones has lost nothing.
         let keepers = (try? await next.catalog.acknowledgedHeads().keys).map(Set.init) ?? []

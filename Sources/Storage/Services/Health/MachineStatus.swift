@@ -37,6 +37,8 @@ package struct MachineStatus: Codable, Sendable, Equatable {
     package var foldersOutsideVolumes: [String]?
     /// Problems with the secret files of `[[notify]]` channels.
     package var notifierProblems: [String]?
+    /// What to do about each of them, in the same order.
+    package var notifierHints: [String]?
     /// A mail channel has neither an SMTP server nor a sendmail.
     package var isSendmailMissing: Bool?
     /// What a recovery would not bring back, or has left to do; nil unless the node makes backups.

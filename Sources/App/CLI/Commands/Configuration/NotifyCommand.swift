@@ -20,11 +20,15 @@ enum NotifyCommand {
             Usage: quloud notify [list]
                    quloud notify add KIND TARGET [options]
                    quloud notify test [NAME...]
+                   quloud notify secret NAME | url NAME
                    quloud notify remove NAME
 
             A channel tells you when a problem begins and when it ends. add and remove change the [[notify]]
             sections in node.toml, keep the file's comments, and reload the daemon. test sends a test message
             through each channel, or the named ones, and exits with status 1 if any delivery fails.
+
+            secret asks for a channel's token or password, and url for a URL that is itself a secret. Both also
+            read standard input, and keep the answer in the data directory.
 
             Kinds:
               mail        TARGET is one or more addresses; needs --smtp, or a working sendmail
@@ -60,6 +64,7 @@ enum NotifyCommand {
             let request = NotifyTestRequest(names: try arguments.words("NAME"))
             return OperationCommand(request, outcome: { $0.text }, shortfall: { $0.shortfall })
         case "remove": return RemoveChannelCommand(name: try arguments.next("NAME"))
+        case "secret", "url": return ChannelSecretCommand(name: try arguments.next("NAME"), isURL: action == "url")
         case "add":
             let kind = try arguments.next("KIND").lowercased().replacing("email", with: "mail")
             guard kinds.contains(kind) else {

@@ -119,12 +119,11 @@ struct DumpPasswordCommand: Command {
                 "that is not the URL of a database",
                 hint: "use the form postgresql://USER@HOST/NAME, without the password")
         }
-        let typed =
-            isatty(STDIN_FILENO) == 1
-            ? try Terminal.ask("password for \(source.login): ")
-            : TextFile.text(try FileDescriptor(dup(STDIN_FILENO)).readToEnd(sizeMax: 4096))
-        let password = typed.split(whereSeparator: \.isNewline).first.map(String.init) ?? ""
-        try QuloudNode.save(password: password, for: source, in: try session.existingNode().configuration)
+        let password = try session.secretLine(prompt: "password for \(source.login): ")
+        let configuration = try session.existingNode().configuration
+        try QuloudNode.save(password: password, for: source, in: configuration)
+        // A running node then saves it for a recovery at once.
+        if configuration.owner.savesDatabasePasswords { try await session.reload() }
         session.output.note("\(password.isEmpty ? "removed" : "saved") the password for \(source.login)")
     }
 }

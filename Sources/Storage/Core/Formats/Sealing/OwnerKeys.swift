@@ -15,6 +15,7 @@ package struct OwnerKeys: Sendable {
     private let headSealing: SecretBytes
     private let ringSealing: SecretBytes
     private let storeSealing: SecretBytes
+    private let fileSealing: SecretBytes
     /// The secret of a fabric that is founded under these keys.
     let fabric: SecretBytes
     /// Seals the secret of a fabric that was founded under earlier ones.
@@ -37,6 +38,7 @@ package struct OwnerKeys: Sendable {
         headSealing = KDF.derive(from: root, purpose: "head-sealing")
         ringSealing = KDF.derive(from: root, purpose: "ring-sealing")
         storeSealing = KDF.derive(from: root, purpose: "store-sealing")
+        fileSealing = KDF.derive(from: root, purpose: "file-sealing")
         fabric = Self.fabricSecret(root: root)
         fabricEscrow = KDF.derive(from: root, purpose: "fabric-escrow")
         head = try Ed25519.KeyPair(seed: KDF.derive(from: root, purpose: "head"))
@@ -67,6 +69,7 @@ package struct OwnerKeys: Sendable {
 
     package var sealingHeads: HeadSealing { HeadSealing(key: headKey, secret: headSealing) }
     var sealingStores: HeadSealing { HeadSealing(key: headKey, secret: storeSealing) }
+    var sealingFiles: HeadSealing { HeadSealing(key: headKey, secret: fileSealing) }
 
     package func sealHead(_ content: [UInt8]) throws(CryptoError) -> [UInt8] { try sealingHeads.seal(content) }
     package func openHead(_ sealed: [UInt8]) throws(CryptoError) -> [UInt8] { try sealingHeads.open(sealed) }

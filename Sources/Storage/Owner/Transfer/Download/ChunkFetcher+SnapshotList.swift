@@ -8,10 +8,11 @@ extension ChunkFetcher {
         return try SnapshotList(encoded: bytes)
     }
 
-    /// Every chunk that it takes to read the list.
+    /// Every chunk that it takes to read the list, and that of the saved files, which lives exactly as long.
     /// - Throws: `ChunkUnavailable` if the list has an index, and that cannot be read.
     func listChunks(in content: HeadContent) async throws -> [ChunkRef] {
-        content.isIndexed ? try await content.list + listParts(in: content) : content.list
+        let list = content.isIndexed ? try await content.list + listParts(in: content) : content.list
+        return list + [content.files].compactMap(\.self)
     }
 
     /// The same for counting copies. An index that cannot be read has none, which is as bad as any count can be.
