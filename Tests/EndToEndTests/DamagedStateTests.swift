@@ -64,7 +64,7 @@ import Testing
         let damaged = try await node.run("status", "--json")
         #expect(damaged.exit != .code(0), "\(damaged)")
         #expect(try damaged.object(Complaint.self).error.contains(catalog), "\(damaged)")
-        #expect(damaged.text.contains("quloud recover") && !damaged.text.contains("owner.key"), "\(damaged)")
+        #expect(damaged.text.contains("quloud fix catalog") && !damaged.text.contains("owner.key"), "\(damaged)")
     }
 
     @Test(.timeLimit(.minutes(10))) func everythingWrongInAConfigurationIsSaidAtOnce() async throws {

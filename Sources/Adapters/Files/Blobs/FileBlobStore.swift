@@ -79,6 +79,16 @@ package final class FileBlobStore: BlobStore {
         try refusing(directory, expected) { try BlobLayout.inspect(directory, expecting: expected) }
     }
 
+    /// Whether the "format" file is there, and names no store that this version knows.
+    package static func hasUnreadableMarker(_ directory: SystemPath) -> Bool {
+        do throws(Errno) {
+            _ = try BlobMarker.read(in: try FileDescriptor.open(directory, O_RDONLY | O_DIRECTORY))
+            return false
+        } catch {
+            return error.code == EMEDIUMTYPE
+        }
+    }
+
     /// Whether the volume was mounted anew, so that only a store that is opened again can reach it.
     package func isRemounted() async -> Bool {
         let isRemounted = try? await reading.run {

@@ -45,12 +45,12 @@ extension StoreRefusal: ExplainedError {
     package var failure: Failure { Failure(.notFound, description, hint: hint) }
 
     private var hint: String {
-        let anew = "move index.sqlite* and store.id out of the data directory"
+        let anew = "stop the node and run `quloud fix blobs`"
         return switch reason {
         case .missing, .empty, .unmarked:
             "mount the volume, and a running node resumes by itself; to start with an empty store instead, \(anew)"
         case .foreign:
-            "mount this node's volume; to serve these blobs instead, \(anew) so that the index is rebuilt from them"
+            "mount this node's volume; to serve these blobs instead, \(anew)"
         case .readOnly: "mount it read-write, and check that this user has write permission"
         }
     }

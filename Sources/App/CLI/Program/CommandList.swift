@@ -40,7 +40,7 @@ extension CommandDefinition {
             [
                 NodeCommand.definition, PageCommand.definition, ConfigCommand.definition, NotifyCommand.definition,
                 ReloadCommand.definition, PauseCommand.definition, PauseCommand.resumeDefinition,
-                DoctorCommand.definition, EventsCommand.definition, MetricsCommand.definition,
+                DoctorCommand.definition, FixCommand.definition, EventsCommand.definition, MetricsCommand.definition,
             ]
         ),
         (

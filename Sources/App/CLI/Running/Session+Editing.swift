@@ -2,6 +2,7 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudDaemon
 import QuloudPresentation
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 
@@ -36,7 +37,9 @@ extension Session {
             // A daemon that has to refuse a new data directory is found in the old one.
             let isMoved = before.map { $0.node.dataDirectory != configuration.node.dataDirectory } ?? false
             if isMoved, let before { _ = try await QuloudNode.reload(before) }
-            return Edited(configuration: configuration, reload: try await reload())
+            let reloaded = try await reload()
+            await QuloudNode.copyConfiguration(try existingNode().configuration, from: file, logger: .silent)
+            return Edited(configuration: configuration, reload: reloaded)
         } catch {
             let failure = Failure(explaining: error)
             guard try edit.undo() else {

@@ -13,10 +13,14 @@ extension Session {
         _ operation: Wanted, entries: @escaping @Sendable ([EntryReport]) -> Void = { _ in }
     ) async throws -> Wanted.Report {
         let configuration = try existingNode().configuration
+        let file = try existingFile()
         return try await watching(entries: entries) { reporter in
-            try await QuloudNode.perform(operation, configuration: configuration, logger: reporter.logger()) {
+            let logger = reporter.logger()
+            let report = try await QuloudNode.perform(operation, configuration: configuration, logger: logger) {
                 reporter.show($0)
             }
+            await QuloudNode.copyConfiguration(configuration, from: file, logger: logger)
+            return report
         }
     }
 

@@ -74,19 +74,27 @@ extension Session {
     /// - Throws: `Failure` with `.notFound` when there is no configuration file.
     func existingNode() throws -> LoadedConfiguration {
         guard let file = try locate() else {
-            throw Failure(
-                .notFound, "no configuration file was found",
-                hint: "run `quloud init` or `quloud join` to set up a node, `quloud recover` to replace a lost one, "
-                    + "or specify the file with --config FILE")
+            throw lostConfiguration(usualFile)
+                ?? Failure(
+                    .notFound, "no configuration file was found",
+                    hint:
+                        "run `quloud init` or `quloud join` to set up a node, `quloud recover` to replace a lost one, "
+                        + "or specify the file with --config FILE")
         }
         guard let loaded = try loadIfThere(file, []) else {
             throw Failure(
                 .notFound, "the configuration file \(file) does not exist",
                 hint:
-                    "run `quloud init --config \(Wording.argument(file))` to set up a node, or specify another file with --config FILE"
+                    "run `quloud init --config \(Wording.argument(file))` to set up a node, or specify another file with --config FILE; "
+                    + "if a node has lost it, run `quloud fix --config \(Wording.argument(file))`"
             )
         }
         return loaded
+    }
+
+    private func lostConfiguration(_ file: String) -> Failure? {
+        let defaults = try? Configuration.resolve(environment: environment, paths: paths)
+        return defaults.flatMap { QuloudNode.lostConfiguration(file, of: $0) }
     }
 
     /// Where that is.

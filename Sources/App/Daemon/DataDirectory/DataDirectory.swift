@@ -132,9 +132,10 @@ package struct DataDirectory: Sendable {
                 .failed, "cannot access \(path): permission denied",
                 hint: "run quloud as root or as the node's user")
         }
-        throw Failure(
-            .notFound, "no node found in \(path)",
-            hint: "run `quloud init` to create one, or `quloud recover` to recover one from its recovery phrase")
+        throw nodeKeyFault
+            ?? Failure(
+                .notFound, "no node found in \(path)",
+                hint: "run `quloud init` to create one, or `quloud recover` to recover one from its recovery phrase")
     }
 
     /// The node could not use what root leaves in its folder.
@@ -182,7 +183,7 @@ package enum SecretFile: String, CaseIterable, Sendable {
         guard lines.first.map(String.init) == rawValue else {
             let kind = self == .fabric ? "broker" : "\(self)"
             throw Failure(
-                .wrongKey, "\(path) is not a Quloud \(kind) key file", hint: "restore the correct key file")
+                .wrongKey, "\(path) is not a Quloud \(kind) key file", hint: damage(at: path).hint)
         }
         guard lines.count == 2, let key = Bytes32(hex: String(lines[1])) else { throw damage(at: path) }
         return SecretBytes(copying: key)
@@ -191,10 +192,8 @@ package enum SecretFile: String, CaseIterable, Sendable {
     func damage(at path: String) -> Failure {
         Failure(
             .wrongKey, "\(path) is damaged: its key cannot be read",
-            hint: self == .owner
-                ? "move it and catalog.sqlite* out of the data directory, then run `quloud recover` with your "
-                    + "recovery phrase"
-                : "restore it from a backup")
+            hint: self == .fabric ? "restore it from a backup" : "restore it from a backup, or \(DataDirectory.fixHint)"
+        )
     }
 }
 

@@ -34,13 +34,12 @@ struct StorePlace: Sendable {
         guard old != new else {
             return Failure(
                 .notFound, "\(new ?? disk) \(reason)",
-                hint: "if the data is gone for good, move index.sqlite* and store.id out of the data directory and "
-                    + "restart the node")
+                hint: "if the data is gone for good, stop the node and run `quloud fix blobs`")
         }
         return Failure(
             .notFound, "\(new ?? disk) \(reason); the store was last used in \(old ?? disk)",
-            hint: "change [holder] store back, or \(Self.howToMove); if the data is gone for good, move "
-                + "index.sqlite* and store.id out of the data directory")
+            hint: "change [holder] store back, or \(Self.howToMove); if the data is gone for good, stop "
+                + "the node and run `quloud fix blobs`")
     }
 
     private static func missing(in store: any BlobStore, _ index: any ChunkIndex) async throws -> Int {

@@ -39,7 +39,7 @@ extension NATSProvider {
                         Finding(.good, "broker", "not running; it starts with `quloud node`")
                     ]
                 }
-                return [found] + confinement + (await examine(settings))
+                return [found] + confinement + (await examine(settings, isOwn: true))
             }
         } catch {
             return [Finding("broker", Failure(explaining: error))]
@@ -77,7 +77,8 @@ extension NATSProvider {
         ]
     }
 
-    private static func examine(_ settings: NATSSettings) async -> [Finding] {
+    /// - Parameter isOwn: the node runs that broker, and so can reset its store.
+    private static func examine(_ settings: NATSSettings, isOwn: Bool = false) async -> [Finding] {
         await BrokerDoctor.examine(settings).map { finding in
             let severity: Finding.Severity =
                 switch finding.level {
@@ -85,7 +86,9 @@ extension NATSProvider {
                 case .warning: .note
                 case .problem: .attention
                 }
-            return Finding(severity, "broker", finding.text, hint: finding.hint)
+            let isOfStore = isOwn && finding.subject == .jetStream && severity != .good
+            let reset = "if broker/broker.log blames the store, stop the node and run `quloud fix broker`"
+            return Finding(severity, "broker", finding.text, hint: isOfStore ? reset : finding.hint)
         }
     }
 }

@@ -143,8 +143,7 @@ extension Node {
         return Failure(
             .notFound, "this node has no owner role",
             hint: environment.configuration.value.owner.enabled
-                ? "\(environment.directory.ownerKey) is missing: move any catalog.sqlite* out of the data directory, then run "
-                    + "`quloud recover` with your recovery phrase"
+                ? "\(environment.directory.ownerKey) is missing: \(DataDirectory.fixHint)"
                 : "set [owner] enabled = true, then run `quloud recover` with your recovery phrase")
     }
 }

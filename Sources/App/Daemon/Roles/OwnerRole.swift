@@ -25,6 +25,7 @@ struct OwnerRole: Sendable {
     ) async throws -> OwnerRole {
         let directory = environment.directory
         let log = environment.logger.noting
+        if let missing = directory.missingCatalog { throw missing }
         var isWhole = try directory.catalogClosed.take() || !directory.hasCatalog
         let catalog = try await SQLiteOwnerCatalog.open(at: directory.catalog)
         do {
@@ -67,7 +68,7 @@ struct OwnerRole: Sendable {
     }
 
     /// A catalog made with other keys would mix two owners' histories.
-    private static func check(
+    static func check(
         _ catalog: SQLiteOwnerCatalog, belongsTo keys: OwnerKeys, _ directory: DataDirectory
     ) async throws {
         let foreign = Failure(

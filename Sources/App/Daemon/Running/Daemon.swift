@@ -120,6 +120,9 @@ package struct Daemon: Sendable {
         guard (try? await node.states.awaitStart(of: [.page])) != nil else { return }
         ServiceManager.tellReady()
         guard (try? await node.states.awaitStart()) != nil else { return }
+        if let file {
+            await ConfigurationCopy(in: node.environment.directory).update(from: file, logger: node.environment.logger)
+        }
         let isOwner = node.owner.value != nil
         let isHolder = node.holder.value != nil
         let roles = [isOwner ? "owner" : nil, isHolder ? "holder" : nil].compactMap(\.self)

@@ -67,6 +67,7 @@ final class Reloader: Sendable {
         }
         state.withLock { $0 = State(files: files) }
         await RecoveryUpkeep(node.owner.value?.service, node.environment)?.proposeSettings()
+        if let file { await ConfigurationCopy(in: new.directory).update(from: file, logger: node.environment.logger) }
         node.environment.logger.tell(.configurationApplied, "configuration reloaded")
         return ReloadReport(
             changed: changed.map(\.path), restarted: restarted.filter { $0 != .membership }, needsRestart: needsRestart)
@@ -103,7 +104,7 @@ final class Reloader: Sendable {
         }
         throw Failure(
             .usage, "\(file) is empty",
-            hint: "restore it before the node restarts; to use only defaults, put a comment in it")
+            hint: "run `quloud fix` before the node restarts; to use only defaults, put a comment in it")
     }
 
     /// Refuses what would keep the daemon from starting again.

@@ -4,6 +4,7 @@ import QuloudControl
 import QuloudCore
 import QuloudFiles
 import QuloudPage
+import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 import Synchronization
@@ -48,7 +49,7 @@ package struct SetupMode: Sendable {
     var keysWithoutFile: Failure {
         Failure(
             .failed, "a node already exists in \(directory.path), but \(file) is missing",
-            hint: "put the configuration back; after a purge it is \(directory.path)/node.toml.purged")
+            hint: "run `quloud fix`")
     }
 
     // MARK: A recovery in two steps
@@ -104,6 +105,9 @@ package struct SetupMode: Sendable {
         let control = try ControlServer(
             path: contact.socket, service: SetupStage(invite: invite) { dismissed.fulfil(.success(())) },
             operations: NodeExtensions.operations)
+        if directory.hadNode, !FileAccess.exists(file) {
+            logger.tell(.configurationRefused, "cannot start the node", because: keysWithoutFile)
+        }
         announce(access.login.hasPassword ? nil : invite())
         ServiceManager.tellReady()
         // Under systemd, the commands go on with `systemctl start`, perhaps after changing the file.

@@ -73,29 +73,26 @@ struct Doctor: Sendable {
                 .note, "configuration", "no configuration file found; using the defaults",
                 hint: "run `quloud init` to create one")
         }
+        let isEmptied =
+            ConfigurationCopy.read(file)?.bytes.isEmpty == true
+            && FileAccess.exists(ConfigurationCopy(in: directory).path)
+        guard !isEmptied else {
+            return Finding(.attention, "configuration", "\(file) is empty", hint: "run `quloud fix`")
+        }
         return Finding(.good, "configuration", file)
     }
 
     private var keys: [Finding] {
-        guard directory.hasNode else {
+        guard directory.hasNode || directory.hadNode else {
             return [
                 Finding(
                     .attention, "keys", "no node found in \(directory.path)", hint: "run `quloud init` to create one")
             ]
         }
-        var findings = [finding(of: directory.nodeKey, as: .node)]
-        if configuration.owner.enabled {
-            findings.append(
-                directory.hasOwner
-                    ? ownerKey
-                    : Finding(
-                        .attention, "keys", "\(directory.ownerKey) is missing",
-                        hint:
-                            "move any catalog.sqlite* out of the data directory, then run `quloud recover` with your "
-                            + "recovery phrase"
-                    ))
-        }
-        return findings
+        let node = directory.nodeKeyFault.map { Finding("keys", $0) } ?? finding(of: directory.nodeKey, as: .node)
+        guard configuration.owner.enabled else { return [node] }
+        let owner = directory.ownerKeyFault.map { Finding("keys", $0) } ?? ownerKey
+        return [node, owner] + [directory.catalogFault].compactMap { $0.map { Finding("catalog", $0) } }
     }
 
     /// Looks as a backup does: with the node's capabilities, and without waiting for ever on a dead mount.

@@ -65,8 +65,8 @@ extension HolderStatus {
             "check that the disk is mounted read-write, has space, and that the node's user may write to it"
         case .unreadable: "check the disk with `dmesg` and `smartctl -a`, and that the node's user may read it"
         case .absent, .missingFiles, nil:
-            "check the disk and that it is mounted; if the data is gone for good, rebuild the index: "
-                + "stop the node, move index.sqlite* and store.id out of the data directory, and start it"
+            "check the disk and that it is mounted; if the data is gone for good, "
+                + "stop the node and run `quloud fix blobs`"
         }
     }
 

@@ -45,7 +45,7 @@ extension MachineStatus {
         return Finding(
             .attention, .ownerMissing,
             "nothing is being backed up: the owner key is missing, or a recovery did not finish",
-            hint: "stop the node and run `quloud recover`; to only store data for members, set [owner] enabled = false")
+            hint: "stop the node and run `quloud fix`; to only store data for members, set [owner] enabled = false")
     }
 
     package var volumes: Finding? {

@@ -175,7 +175,8 @@ extension FabricError: ExplainedError {
             "raise `[broker] memory_max` or `store_max`, or wait for the holders to catch up; the broker's "
                 + "storage is full"
         case .timeout, .nobody: "check that the broker and the other nodes are running, then try again"
-        case .tooLarge, .occupied, .failed: "run `quloud doctor` to check the broker"
+        case .occupied: "stop the broker host's node and run `quloud fix broker` there"
+        case .tooLarge, .failed: "run `quloud doctor` to check the broker"
         }
     }
 }

@@ -47,7 +47,8 @@ extension DoctorCommand {
             return findings + others
         } catch {
             let failure = Failure(explaining: error)
-            return failure.messages.map { Finding(.attention, "configuration", $0, hint: failure.hint ?? "") }
+            let way = error is ConfigurationError ? "; `quloud fix config` goes back to the last file that worked" : ""
+            return failure.messages.map { Finding(.attention, "configuration", $0, hint: (failure.hint ?? "") + way) }
         }
     }
 

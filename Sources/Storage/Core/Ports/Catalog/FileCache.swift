@@ -51,8 +51,8 @@ extension CatalogError: ExplainedError {
         case .damaged:
             Failure(
                 .failed, description,
-                hint: "stop the node and run `quloud recover` with your recovery phrase: it moves the damaged "
-                    + "catalog aside, and rebuilds it; nothing was changed")
+                hint: "stop the node and run `quloud fix catalog`: it moves the damaged catalog aside, and rebuilds "
+                    + "it; nothing was changed")
         case .foreign: .foreignDatabase(description)
         case .newerFormat: .newerDatabase(description)
         case .locked: .lockedDatabase(description)

@@ -1,0 +1,32 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudRuntime
+import QuloudServices
+import QuloudSystem
+
+/// The entry points of `quloud fix`.
+extension QuloudNode {
+    /// Writes `file` again for the node in the data directory of `defaults`.
+    /// - Throws: `Failure`.
+    package static func fixConfiguration(
+        _ file: String, of defaults: Configuration, environment: [String: String], paths: ConfigurationPaths
+    ) async throws -> FixReport {
+        let fix = ConfigurationFix(file: file, directory: defaults.directory, environment: environment, paths: paths)
+        return try await explained { try await fix.run() }
+    }
+
+    /// The parts that `fix` would replace: those that are certainly lost, and the named ones.
+    package static func partsToFix(_ configuration: Configuration, named: Set<NodePart> = []) -> [NodePart] {
+        NodeFix.parts(of: configuration, named: named)
+    }
+
+    /// - Throws: `Failure`.
+    package static func fix(
+        _ configuration: Configuration, configurationFile: String, _ choices: FixChoices, logger: Logger,
+        emit: @escaping Emit
+    ) async throws -> FixReport {
+        let fix = NodeFix(
+            configuration: configuration, file: configurationFile, choices: choices, logger: logger, emit: emit)
+        return try await explained { try await fix.run() }
+    }
+}
