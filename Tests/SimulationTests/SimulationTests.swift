@@ -115,6 +115,11 @@ import Testing
         #expect(run.exit == .code(0) && run.output.contains("cases conform"), "\(told.joined(separator: "\n"))")
     }
 
+    @Test func aRecoveryEndsWithTheNewestHistoryOfAllSources() async throws {
+        let run = try await isLongForm ? simulate("--sources") : simulate("--sources", "--sample")
+        #expect(run.exit == .code(0) && run.output.contains("recoveries are complete"), "\(run.output)")
+    }
+
     /// Every way that is known, a few times each; over many seeds: `scripts/simulate --cheats`.
     @Test func whoCheatsIsCaughtAsOftenAsIsClaimed() async throws {
         let run = try await simulate("--cheats", "1")

@@ -38,15 +38,19 @@ class Bug:
         return self.script == "scripts/simulate"
 
     @property
+    def is_table(self) -> bool:
+        return "--destinations" in self.arguments or "--sources" in self.arguments
+
+    @property
     def search(self) -> list[str]:
         """The simulator's arguments that stop it at the first seed with the bug."""
-        if "--members" in self.arguments or "--destinations" in self.arguments:
+        if "--members" in self.arguments or self.is_table:
             return self.arguments
         return [*self.arguments, "--jobs", "1", "--until", self.expected]
 
     def replay(self, output: str) -> list[str] | None:
         """The simulator's arguments that run again what has failed in this output."""
-        if "--destinations" in self.arguments:
+        if self.is_table:
             return self.arguments
         found = re.search(rf"seed (\d+)\W+{self.expected}", output)
         if not found:

@@ -26,6 +26,7 @@ enum Main {
         if arguments.first == "--scale" { exit(ScaleReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--crashes" { exit(CrashReport.run(Array(arguments.dropFirst()))) }
         if arguments.first == "--destinations" { exit(DestinationsReport.run(Array(arguments.dropFirst()))) }
+        if arguments.first == "--sources" { exit(SourcesReport.run(Array(arguments.dropFirst()))) }
         guard let request = Request(arguments) else {
             StandardStream.error.write(Request.usage)
             exit(arguments.contains("--help") || arguments.contains("-h") ? 0 : 2)

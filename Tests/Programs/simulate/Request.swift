@@ -13,6 +13,7 @@ struct Request {
                scripts/simulate [--debug] --quiet [DAYS [SEED]] [--verbose]
                scripts/simulate [--debug] --members [SEEDS [FIRST]] [--verbose]
                scripts/simulate [--debug] --destinations [FILTER...] [SEED] [--sample] [--verbose]
+               scripts/simulate [--debug] --sources [FILTER...] [SEED] [--sample] [--verbose]
                scripts/simulate [--debug] --cheats [SEEDS]
                scripts/simulate [--debug] --crashes [EVERY [FIRST]]
                scripts/simulate [--debug] --durability [NODES [PERCENT [YEARS]]]
@@ -32,6 +33,7 @@ struct Request {
           --quiet DAYS    checks that so many days (365) of ordinary life raise no alarm (quiet-when-well)
           --members SEEDS runs networks (200) through joins, reloads, clusters and a takeover (members-agree, reload-in-place)
           --destinations  runs every kind of destination in every state through every operation; filters such as `disk full backup,repair` choose cases, and --sample one or two of each row
+          --sources       recovers a machine with every combination of sources; filters such as `first=disk late=bucket` choose cases, and --sample some
           --cheats SEEDS  lets a holder cheat in every way that is known, under so many seeds (100), and counts how often audits catch it
           --crashes       ends an owner at every write, or every so many from the first on, while chunks in pieces are placed, healed and forgotten, and starts it again
           --durability    loses and replaces friends' nodes, so many percent in a month (9 nodes, 5 %), and counts how often chunks go with them

@@ -155,6 +155,7 @@ struct DestinationOwner: Sendable {
         (settings.quorum, settings.isAlone) = (quorum, isAlone)
         (settings.memoryMax, settings.compressionLevel) = (8 << 20, 1)
         settings.chunkSizes = ChunkSizes(least: 8192, average: 16_384, most: 32_768, bundled: 1024)
+        settings.namesSources = true
         // A prune releases at once.
         settings.guardFor = .zero
         return settings
