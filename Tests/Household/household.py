@@ -21,6 +21,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser", "../scripts/lib")]
+import all_sources
 import break_in
 import clusters
 import damaged_disk
@@ -74,6 +75,7 @@ STORIES = {
     "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     "store-states": store_states.story, "member-disk": member_disk.story,
+    **all_sources.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,
@@ -102,7 +104,7 @@ SHORT_FORM = [
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "one-port", "broker-crash",
-    "hardening", "break-in", "full-stores",
+    "all-sources", "hardening", "break-in", "full-stores",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -146,7 +146,7 @@ def the_machine_is_recovered_from_the_bucket_alone(home):
     home.recover_completely(f"quloud recover --from {home.bucket}")
     home.start()
     home.restore_everything(lost)
-    home.await_green()
+    home.nas.sudo("quloud status", 3).says("has not heard from disk usb")
 
 
 def the_disk_is_taken_up_without_a_second_copy(home):
@@ -225,7 +225,6 @@ def the_machine_is_recovered_from_the_friends_alone(home):
     home.start()
     home.restore_everything(lost)
     home.take_up_bucket()
-    home.await_green()
 
 
 # The years
@@ -303,6 +302,7 @@ def the_machine_is_recovered_from_the_disk_alone(home):
     home.restore_everything(lost)
     home.nas.sudo("quloud stores add usb /mnt/usb")
     home.take_up_bucket()
+    home.nas.sudo("quloud recover --without network")
     home.await_green()
 
 

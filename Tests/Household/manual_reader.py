@@ -15,7 +15,7 @@ IN_OTHER_STORIES = {
     "friends": ["Add a friend"],
     "getting-started": ["With commands", "Check the first backup"],
     "install": ["Open the web UI"],
-    "recovery": ["From a disk or bucket", "From friends", "From a disk and friends together", "3. Restore your files",
+    "recovery": ["From a disk or bucket", "From friends", "Other sources", "3. Restore your files",
                  "Rehearse a recovery"],
     "security": ["Keep your friends' data"],
 }

@@ -272,6 +272,8 @@ def story(internet):
         readme.start(new)
         eventually("the service cannot write yet", lambda: "own_store_failed" in findings(new))
         new.sudo(re.search(r"`(sudo quloud stores add .*?)`", stores(new)["vault"]["hint"])[1])
+        new.sudo("quloud backup documents", 13).says("has not heard from disk usb")
+        new.sudo("quloud recover --without usb")
         change(new)
         eventually("the new machine backs up", lambda: new.sudo("quloud backup documents", None).status == 0)
         expect(readme.restores(new), "and restores")
@@ -448,7 +450,7 @@ def disk_and_friends(is_disk_first, internet):
         join = re.sub(readme.CODE, inviting.shows(rf"({readme.CODE})\s")[1], join)
         new.sudo(f"{join} --words-file -", given=" ".join(words))
         inviting.ends()
-        for line in follow("From a disk and friends together") + follow("3. Restore your files"):
+        for line in follow("Other sources") + follow("3. Restore your files"):
             new.sudo(line)
         expect(readme.has_files_of(garden, new, ""), "the files are as in the last backup")
         change(new)

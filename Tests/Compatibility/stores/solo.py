@@ -91,3 +91,6 @@ def recover(net, store):
 def take_up_disk(net):
     """After a recovery, so that the node may write there again."""
     do(net["solo"], f"stores add usb {net.root}/usb", "stores add after a recovery")
+    # The bucket's key was lost with the machine.
+    for source in net["solo"].one("status", ok=None)["owner"].get("awaitedSources", []):
+        net["solo"].one("recover", "--without", source["name"])
