@@ -106,6 +106,7 @@ extension QuloudNode {
                 hint: "invite the other machine instead, or first remove each member with "
                     + "`quloud friends remove NAME`; if they have followed a takeover, add --force")
         }
+        let joining = setup.isForRecovery ? BrokerRestart.Entry(entry: joining) : joining
         let fabric = joining.overrides(in: directory)
         var setup = setup
         setup.overriding.removeAll { given in fabric.contains { $0.key == given.key } }

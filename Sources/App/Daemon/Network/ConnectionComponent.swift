@@ -75,7 +75,7 @@ struct ConnectionComponent: Component {
         defer { dialling.cancel() }
         do throws(FabricError) {
             try await network.holder.connectIfWanted(provider.holder)
-            try await network.owner.connectIfWanted(provider.owner)
+            try await connectOwner(to: provider)
             return nil
         } catch {
             guard error.isOfBroker, !isRequired else { throw error }
@@ -83,6 +83,15 @@ struct ConnectionComponent: Component {
             if !hasStores, await network.links?.reachesAnyHolder() != true { throw error }
             network.isCutOff.set(true)
             return error
+        }
+    }
+
+    private func connectOwner(to provider: NATSProvider) async throws(FabricError) {
+        guard environment.isRecovery, !provider.isOwn else {
+            return try await network.owner.connectIfWanted(provider.owner)
+        }
+        try await BrokerRestart.outlasting { () throws(FabricError) in
+            try await network.owner.connectIfWanted(provider.owner)
         }
     }
 

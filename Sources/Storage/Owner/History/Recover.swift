@@ -16,6 +16,8 @@ package struct RecoverResult: Sendable {
     package var unanswered: Set<NodeID> = []
     /// Members that hold chunks for others, and were not connected.
     package var offline: Set<NodeID> = []
+    /// Those that connected only after it had begun to look for chunks.
+    package var late: Set<NodeID> = []
     /// The ids of the sources whose catalog heads the recovered history covers.
     package var heard: Set<NodeID> = []
     package var spread = ReplicaSpread()
@@ -61,6 +63,7 @@ package struct Recover: Sendable {
             let late = try await LateHolders(context, members: members, besides: here)
             result.unanswered.formUnion(givenUp.union(late.unanswered))
             result.offline = members.subtracting(here).subtracting(late.connected)
+            result.late = late.connected
             result.heard = context.sources(among: result.heard.union(late.heard))
             guard let head = late.unknownHead else { return result }
             guard attempts < Self.attemptsMax else { throw HistoryError(found: head, known: result.headSequence) }
