@@ -53,10 +53,12 @@ import poor_paths
 import programs
 import questions
 import quotas
+import rejoining
 import restore_helper
 import rooms
 import routers
 import service
+import slow_recovery
 import sources
 import store_states
 import strangers
@@ -92,7 +94,7 @@ STORIES = {
     "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
-    "disk-damaged": damaged_disk.story,
+    "disk-damaged": damaged_disk.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
     "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
@@ -104,7 +106,7 @@ SHORT_FORM = [
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "one-port", "broker-crash",
-    "all-sources", "hardening", "break-in", "full-stores",
+    "all-sources", "hardening", "break-in", "full-stores", "rejoin-wizard",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

@@ -72,6 +72,9 @@ static const struct {
     {"picker.js", (text){
 #embed "../Page/Assets/picker.js" suffix(, 0)
     }},
+    {"recovered.js", (text){
+#embed "../Page/Assets/recovered.js" suffix(, 0)
+    }},
     {"restore.js", (text){
 #embed "../Page/Assets/restore.js" suffix(, 0)
     }},

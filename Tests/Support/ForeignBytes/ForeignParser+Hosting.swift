@@ -3,7 +3,7 @@ import QuloudCrypto
 
 extension ForeignParser {
     /// What the hosts of a broker, and those who would be, tell each other.
-    static let hosting = [clusterPlan, hostOffer, hostAssignment, hostCredentials, takeoverNotice]
+    static let hosting = [clusterPlan, hostOffer, hostAssignment, hostCredentials, takeoverNotice, networkRole]
 
     private static let seed = SecretBytes(copying: [UInt8](repeating: 3, count: 32))
     private static let coHosts = ["192.168.1.21", "attic.example", "fd00::2"].compactMap { host in
@@ -54,6 +54,13 @@ extension ForeignParser {
         [try sampleCredentials().encoded]
     } parse: { bytes in
         .canonical(try HostCredentials.parse(bytes).encoded, bytes)
+    }
+
+    private static let networkRole = ForeignParser("network-role") {
+        [NetworkRole(.member, of: coHosts[0].node, at: "hub.example:4222").encoded]
+    } parse: { bytes in
+        guard let role = NetworkRole(bytes) else { throw MessageError.malformed }
+        return .promise(NetworkRole(role.encoded) != nil, "a role cannot be read back")
     }
 
     private static let takeoverNotice = ForeignParser("takeover-notice") {

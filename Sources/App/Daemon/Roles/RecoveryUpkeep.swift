@@ -32,6 +32,9 @@ struct RecoveryUpkeep: Sendable {
         do { try await owner.propose(settings: settings) } catch {
             logger.tellFailure(of: "saving the settings", error)
         }
+        do { try await owner.proposeRole(in: configuration) } catch {
+            logger.tellFailure(of: "saving the role in the network", error)
+        }
         // Those of an earlier release, or from a time when the owner role was not running.
         do { try await owner.propose(expelled: try directory.state.strangers.read()?.expelled ?? []) } catch {
             logger.tellFailure(of: "saving the expelled strangers", error)

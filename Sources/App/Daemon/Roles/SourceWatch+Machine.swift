@@ -17,6 +17,7 @@ extension SourceWatch {
             return SavedSettings(
                 stores: saved.stores.compactMap(\.ownStore), replicas: quorum ?? OwnerSettings().quorum)
         }
+        readRole.set { RejoinRule.network(of: $0, for: environment.configuration.value) }
         onNewerHistory.set { try RestoreHold(in: directory.state).extend(from: $0, to: $1) }
         // The command that recovers merges them itself. A running node does not: they may have commands that nobody has read.
         guard !environment.isRecovery else { return }

@@ -12,6 +12,7 @@ final class BrowserSetup: FirstRun {
     private struct State {
         var report = SetupReport()
         var task: Task<Void, Never>?
+        var recovery: BrowserRecovery?
         /// When the node is to start.
         var endsAt: ContinuousClock.Instant?
     }
@@ -67,6 +68,19 @@ final class BrowserSetup: FirstRun {
         guard isStarted else { throw Failure(.locked, "the setup has already begun", hint: "reload the web UI") }
     }
 
+    func supply(_ request: SourceRequest) throws {
+        let step = try BrowserRecovery.Step(request)
+        try progress.withLock { state in
+            guard state.report.phase == .done, let recovery = state.recovery else {
+                throw Failure(.usage, "no recovery is waiting for a source", hint: "reload the web UI")
+            }
+            state.endsAt = nil
+            state.report.phase = .working
+            state.report.notes = []
+            state.task = Task { await take(step, in: recovery) }
+        }
+    }
+
     func disks() async -> [DiskReport] { await MachineDisks.all() }
 
     func cancel() async {
@@ -84,6 +98,7 @@ final class BrowserSetup: FirstRun {
 
     private func run(_ plan: SetupPlan, _ configuration: Configuration) async {
         var report = SetupReport()
+        var recovery: BrowserRecovery?
         do {
             if let words = try await makeNode(plan, configuration) {
                 try await login.setPhraseUnchecked(true)
@@ -91,17 +106,39 @@ final class BrowserSetup: FirstRun {
                 do { try await add(plan.store) } catch { report.problem = .init(Failure(explaining: error)) }
                 report.phrase = PhraseReport(words, of: try mode.configuration([]), in: mode.file)
             }
-            if let words = plan.words { try await recover(words, plan, into: &report) }
+            if let words = plan.words {
+                recovery = try await BrowserRecovery(words, plan, in: mode, logger: logger, emit: note)
+                recovery?.describe(in: &report)
+            }
             let next = try mode.configuration([]).page
             if next.listen != page.listen { report.nextAddress = "http://\(next.listen)/" }
             report.phase = .done
         } catch {
             (report.phase, report.problem) = (.failed, SetupReport.Problem(Failure(explaining: error)))
         }
-        progress.withLock { [report] state in
-            state.report = report
-            if report.phase == .done, report.commands.isEmpty { state.endsAt = .now + Self.patience }
+        let needsOwner = !report.commands.isEmpty || plan.waitsForSources && recovery?.isOpen == true
+        progress.withLock { [report, recovery] state in
+            (state.report, state.recovery) = (report, recovery)
+            if report.phase == .done, !needsOwner { state.endsAt = .now + Self.patience }
         }
+    }
+
+    private func take(_ step: BrowserRecovery.Step, in earlier: BrowserRecovery) async {
+        var recovery = earlier
+        var problem: SetupReport.Problem?
+        do { try await recovery.take(step, emit: note) } catch { problem = .init(Failure(explaining: error)) }
+        progress.withLock { [recovery, problem] state in
+            state.recovery = recovery
+            recovery.describe(in: &state.report)
+            state.report.sourceProblem = problem
+            state.report.phase = .done
+        }
+    }
+
+    @Sendable private func note(_ event: OperationEvent) {
+        guard case .note(let note) = event else { return }
+        let line = note.subject.isEmpty ? note.text : "\(note.subject): \(note.text)"
+        progress.withLock { $0.report.notes = $0.report.notes.suffix(19) + [line] }
     }
 
     /// - Returns: the words of a new owner.
@@ -130,21 +167,5 @@ final class BrowserSetup: FirstRun {
         var edit = try ConfigurationEdit(mode.file)
         try edit.put(prepared.store, among: [])
         try edit.save(.current(environment: mode.environment))
-    }
-
-    private func recover(_ words: [String], _ plan: SetupPlan, into report: inout SetupReport) async throws {
-        let recovered = try await QuloudNode.recover(
-            words: words, stores: plan.store.map { [$0] } ?? [], configuration: try mode.configuration(plan.overrides),
-            overriding: plan.overrides,
-            configurationFile: mode.file, logger: logger
-        ) { [self] event in
-            guard case .note(let note) = event else { return }
-            let line = note.subject.isEmpty ? note.text : "\(note.subject): \(note.text)"
-            progress.withLock { $0.report.notes = $0.report.notes.suffix(19) + [line] }
-        }
-        try mode.setAwaitsRecovery(false)
-        report.summary = recovered.browserText(.current)
-        report.problem = recovered.shortfall.map(SetupReport.Problem.init)
-        report.commands = recovered.settings?.commands ?? []
     }
 }

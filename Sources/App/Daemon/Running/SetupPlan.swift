@@ -12,11 +12,13 @@ struct SetupPlan: Sendable {
     /// nil unless it is a recovery.
     private(set) var words: [String]?
     private(set) var store: StoreChoice?
+    let waitsForSources: Bool
 
     /// - Parameters:
     ///   - page: as setup mode serves it.
     ///   - hasJoined: an earlier attempt has used an invitation.
     init(_ request: SetupRequest, page: Configuration.Page, hasJoined: Bool, environment: [String: String]) throws {
+        waitsForSources = request.waitsForSources == true
         func add(_ path: String, _ value: String?) {
             guard let value = value?.stripped, !value.isEmpty else { return }
             // The environment would override the file at the next start.

@@ -19,6 +19,7 @@ extension NodeSetup {
         let grants: [NodeID: UInt64]
         let expelledStrangers: Set<Bytes32>
         let newestSnapshot: UInt64
+        let network: NetworkEstate
 
         init(_ catalog: any OwnerCatalog) async throws {
             settings = try await catalog.savedSettings()
@@ -26,6 +27,7 @@ extension NodeSetup {
             grants = try await catalog.grantedBytes()
             expelledStrangers = try await catalog.expelledStrangers()
             newestSnapshot = try await catalog.allSnapshots().map(\.number).max() ?? 0
+            network = try await NetworkEstate(catalog)
         }
     }
 
@@ -121,7 +123,11 @@ extension NodeSetup {
         configuration.owner.enabled = true
         configuration.stores = sources.reduce(configuration.stores) { $0.including($1) }
         var request = request
-        if configuration.runsSharedBroker { request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends) }
+        let memberWait = Duration.seconds(request.waitSeconds)
+        // Once a store has given a catalog, the running node can wait for the members.
+        if configuration.runsSharedBroker, !directory.hasCatalog || configuration.stores.isEmpty {
+            request.waitSeconds = max(request.waitSeconds, Self.patienceWithFriends)
+        }
         while true {
             do {
                 let purpose = NodeEnvironment.Purpose.recovery(isRescue: !rescuers.isEmpty)
@@ -148,7 +154,10 @@ extension NodeSetup {
                     guard let hub = $0.hosting.value?.hub else {
                         return (try await recovery(), try await Estate(owner.context.catalog))
                     }
-                    let report = try await HostRecovery(hub: hub, owner: owner).run(recovery)
+                    let host = HostRecovery(
+                        hub: hub, owner: owner, wait: memberWait, isForMembersOnly: isForMembersOnly,
+                        emit: emit)
+                    let report = try await host.run(recovery)
                     return (report, try await Estate(owner.context.catalog))
                 }
             } catch let found as HostRecovery.FabricKeyFound {

@@ -10,7 +10,7 @@ import QuloudSystem
 
 /// Makes a new node, or an owner anew from its words.
 struct NodeSetup: Sendable {
-    let configuration: Configuration
+    var configuration: Configuration
     var overriding: [ConfigurationOverride]
     let file: String
     /// The owner comes back from its words afterwards.
@@ -21,6 +21,8 @@ struct NodeSetup: Sendable {
     var rescuers: [HostAndPort] = []
     /// Own stores and disks that a recovery reads.
     var sources: [Configuration.Store] = []
+    /// The stores have been read, and the broker runs for the members of the lost machine.
+    var isForMembersOnly = false
 
     var directory: DataDirectory { configuration.directory }
 
@@ -157,6 +159,7 @@ struct NodeSetup: Sendable {
                 try directory.state.members.write(.init(MemberList(gathering: .init(since: SystemTime().now))))
             }
             var (report, estate) = try await rebuild(request, isMarked: isPseudonym, logger: logger, emit: emit)
+            let hosting = try await rejoin(&report, &estate, request, root: root, logger: logger, emit: emit)
             if access(file, F_OK) != 0 {
                 try writeConfiguration()
             } else if gathersFriends {
@@ -164,12 +167,14 @@ struct NodeSetup: Sendable {
                 let listen = overriding.filter { $0.key == "broker.listen" }
                 if !listen.isEmpty { try ConfigurationEdit.set(listen, in: file) }
             }
+            if !hosting.isEmpty { try ConfigurationEdit.set(hosting, in: file) }
             // Without it, the node could not reach the copies that it has just found.
             let strangers = overriding.filter { $0.key == "strangers.store" }
             if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
             try inherit(
                 estate, isNewMachine: aside == nil, isContinued: isContinued, becomesHost: gathersFriends, &report,
                 emit: emit)
+            report.list(hosting, in: file)
             if isPseudonym { try keepPseudonymous() }
             try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))

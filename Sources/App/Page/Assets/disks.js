@@ -43,12 +43,12 @@ export function diskOf(answers) {
   return answers.text("place") || (answers.exact("disk").startsWith("/") ? answers.exact("disk") : undefined);
 }
 
-/** @type {() => Child} */
-export function bucketFields() {
+/** @type {(known?: { place?: string, endpoint?: string, region?: string }) => Child} */
+export function bucketFields({ place, endpoint, region } = {}) {
   return [
-    input("Bucket and prefix", "bucket", { required: true, placeholder: "s3://backups/nas" }),
-    input("Endpoint", "endpoint", { required: true, placeholder: "https://s3.example" }, "The address of the service, without the bucket's name."),
-    input("Region (optional)", "region", { placeholder: "us-east-1" }),
+    input("Bucket and prefix", "bucket", { value: place, required: true, placeholder: "s3://backups/nas" }),
+    input("Endpoint", "endpoint", { value: endpoint, required: true, placeholder: "https://s3.example" }, "The address of the service, without the bucket's name."),
+    input("Region (optional)", "region", { value: region, placeholder: "us-east-1" }),
     input("Access key ID", "accessKey", { required: true, autocomplete: "off" }),
     input("Secret access key", "secretKey", { required: true, type: "password", autocomplete: "new-password" }),
   ];

@@ -8,6 +8,7 @@ import { helpButton } from "./help.js";
 import { icon } from "./icons.js";
 import { gate, passwordFields, setPassword } from "./login.js";
 import { phraseCheck, phraseView, printButton } from "./phrase.js";
+import { recoveredTitle, recoveredView } from "./recovered.js";
 import { access, loadAccess } from "./state.js";
 
 const root = h("div");
@@ -147,6 +148,7 @@ function linkStep() {
 /** @type {(hasJoined: boolean) => void} */
 function recoverStep(hasJoined) {
   const role = [
+    quiet("If it backed up to several places, start with any of them. The recovery finds the others."),
     choice("What was the lost machine?", "role", [
       ["member", "It had joined a friend", "Ask that friend to choose Replace machine beside its name under Members."],
       ["host", "It started the network", "This machine needs the address that the lost one had, so that the other members find it."],
@@ -174,7 +176,7 @@ function setupForm(title, action, label, fields) {
       action, allowsLAN: answers.has("lan"), copies: number("copies"), capacity: answers.size("capacity") || undefined, port: number("port"),
       publicHost: text("publicHost"), mapsPorts: answers.has("mapsPorts"), phrase: text("phrase"),
       invitation: answers.has("pseudonymous") ? `${text("invitation")} --pseudonymous` : text("invitation"),
-      name: text("name"), address: text("address"), pageHost: location.hostname,
+      name: text("name"), address: text("address"), pageHost: location.hostname, waitsForSources: true,
     });
     await follow(progress);
   }, button("Back", chooseStep, { class: "back" })));
@@ -189,16 +191,20 @@ function resume() {
 
 /**
  * Shows the work until it ends, and goes on to its result. Throws what went wrong.
- * @type {(box: HTMLElement) => Promise<void>}
+ * @type {(box: HTMLElement, isForSource?: boolean) => Promise<void>}
  */
-async function follow(box) {
+async function follow(box, isForSource) {
   const notes = h("div.quiet", { role: "status" });
   fill(box, h("progress", { "aria-label": "Setting up" }), notes, row(button("Stop", () => post("setup/cancel"))));
   try {
     for (;;) {
       /** @type {Setup} */
       const setup = await get("setup");
-      if (setup.phase === "done") return conclude(setup);
+      if (setup.phase === "done") {
+        conclude(setup);
+        if (isForSource && setup.sourceProblem) throw new ApiError(setup.sourceProblem, 400);
+        return;
+      }
       if (setup.phase !== "working") throw new ApiError(setup.problem ?? { message: "the node was restarted", hint: "try again" }, 400);
       fill(notes, setup.notes.slice(-3).map((note) => h("p", {}, prose(note))));
       await pause(500);
@@ -214,7 +220,7 @@ async function follow(box) {
 
 /** @type {(setup: Setup) => void} */
 function conclude(setup) {
-  const { phrase, summary, problem, commands, nextAddress } = setup;
+  const { phrase, problem, nextAddress } = setup;
   const finish = async () => {
     // It may have started by itself, and moved.
     await post("setup/finish").catch(() => {});
@@ -226,8 +232,9 @@ function conclude(setup) {
       row(button("Continue", () => phraseStep(phrase, finish, Boolean(nextAddress)), { class: "primary" })));
   }
   if (phrase) return phraseStep(phrase, finish, Boolean(nextAddress));
-  step("Your backups are back", problem && problemBox(problem), h("pre", {}, summary),
-    commands.length > 0 && notice("attention", "The recovered settings run the shell commands listed above. Go on only if you recognise them."),
+  /** @type {import("./recovered.js").Supply} */
+  const supply = (request, box) => post("setup/sources", request).then(() => follow(box, true));
+  step(recoveredTitle(setup), recoveredView(setup, supply),
     row(button("Continue to your files", () => {
       history.replaceState(null, "", "#/restore");
       return finish();

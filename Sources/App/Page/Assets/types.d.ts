@@ -106,6 +106,14 @@ interface Setup {
   phase: "waiting" | "working" | "done" | "failed"; notes: string[]; problem?: Problem; phrase?: Phrase;
   summary?: string; commands: string[]; hasJoined: boolean; nextAddress?: string;
   name: string; isInContainer: boolean; warning?: Problem; freeBytes?: number;
+  awaited: AwaitedSource[]; givenUp: string[]; network?: FormerNetwork; sourceProblem?: Problem;
+}
+interface AwaitedSource {
+  id: string; name: string; kind: "disk" | "bucket" | "member" | "network"; place?: string; endpoint?: string; region?: string;
+  needsNetwork?: boolean; problem?: string;
+}
+interface FormerNetwork {
+  role: "host" | "member" | "stranger" | "external"; address?: string; name?: string; hostName?: string; isResumed: boolean; problem?: string;
 }
 
 interface Members {

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudServices
 
 /// Makes a node on a machine that has none yet.
 package protocol FirstRun: Sendable {
@@ -6,6 +7,8 @@ package protocol FirstRun: Sendable {
     func state() -> SetupReport
     /// Checks the request, and carries it out in the background.
     func begin(_ request: SetupRequest) async throws
+    /// The same for a recovery that is done, and has sources left to ask.
+    func supply(_ request: SourceRequest) throws
     func disks() async -> [DiskReport]
     func cancel() async
     /// Starts the node that was made.
@@ -40,6 +43,8 @@ package struct SetupRequest: Decodable, Sendable {
     package var port: UInt16?
     /// The own store to create, or to recover from.
     package var store: Store?
+    /// After a recovery that has not heard every source, the node starts only when it is told to.
+    package var waitsForSources: Bool?
 
     package struct Store: Decodable, Sendable {
         /// A folder, or "s3://bucket/prefix".
@@ -49,6 +54,17 @@ package struct SetupRequest: Decodable, Sendable {
         package var accessKey: String?
         package var secretKey: String?
     }
+}
+
+/// One more step of a recovery. With no field, it asks the known sources again.
+package struct SourceRequest: Decodable, Sendable {
+    package var store: SetupRequest.Store?
+    /// As in `SetupRequest`.
+    package var invitation: String?
+    /// Hosts the lost machine's network on this port.
+    package var port: UInt16?
+    /// The id of a source to give up.
+    package var without: String?
 }
 
 package struct SetupReport: Encodable, Sendable {
@@ -70,6 +86,12 @@ package struct SetupReport: Encodable, Sendable {
     package var summary: String?
     /// Shell commands in the recovered settings. The node starts only once somebody has confirmed them.
     package var commands: [String] = []
+    /// The sources of the lost machine that a recovery has not heard, and the names of those that were given up.
+    package var awaited: [AwaitedSource] = []
+    package var givenUp: [String] = []
+    package var network: FormerNetwork?
+    /// Why the last `SourceRequest` failed. What was recovered before it stays.
+    package var sourceProblem: Problem?
     /// An earlier attempt has used an invitation, so a recovery needs no other.
     package var hasJoined = false
     /// Where the web UI will be, if that changes.

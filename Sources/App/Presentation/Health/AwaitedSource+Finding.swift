@@ -23,6 +23,7 @@ extension AwaitedSource {
             let address = options.map { " --\($0) \(Wording.argument($1))" }.joined()
             return "save its access key in a file and run `\(add)\(address) --credentials FILE`"
         case .member, .network:
+            if let network { return network.remedy }
             guard needsNetwork else {
                 return kind == .member ? "ask its operator to switch it on" : "wait until a holder is online"
             }

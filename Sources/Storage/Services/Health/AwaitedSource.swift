@@ -15,6 +15,8 @@ package struct AwaitedSource: Codable, Sendable, Equatable {
     package var region: String?
     /// It can be asked only once this machine is in its network again.
     package var needsNetwork: Bool
+    /// The lost machine's network, through which it is reached; nil for a store, or if this machine has joined one.
+    package var network: FormerNetwork?
     /// Why it cannot be read, if it is within reach.
     package var problem: String?
 

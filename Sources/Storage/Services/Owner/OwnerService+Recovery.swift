@@ -43,7 +43,8 @@ extension OwnerService {
             if case .memberAdmitted(let member) = entry.fact { return expelled[member.node] != nil }
             return entry.kind == .memberExpelled || entry.kind == .settingsSaved || entry.expelsStranger
         }
-        guard isUrgent else { return }
+        // A disk that does not know of the network cannot lead a recovery to it.
+        guard try await context.catalog.hasUnsavedNetworkRole() || isUrgent else { return }
         if context.stores.writable.isEmpty, try await Discovery(context).takers().isEmpty { return }
         try await writeCustody()
     }

@@ -75,7 +75,8 @@ extension OwnerService {
                 needsNetwork: !source.kind.isStore && (context.settings.isAlone || !context.settings.hasBroker),
                 problem: sources.problems.value[source.id] ?? store?.status.cause?.message)
         }
-        return awaited.isEmpty ? nil : awaited
+        guard !awaited.isEmpty else { return nil }
+        return awaited.reached(through: try await context.catalog.networkRole().flatMap(sources.readRole.value))
     }
 
     /// How many replicas on peers the lost machine's settings asked for, and a recovery did not find.

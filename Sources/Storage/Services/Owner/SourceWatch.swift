@@ -13,6 +13,8 @@ package final class SourceWatch: Sendable {
 
     /// Parses saved settings; nil if they cannot be read.
     package let readSettings = Latest<@Sendable ([UInt8]) -> SavedSettings?>({ _ in nil })
+    /// Checks the role that a history records; nil if this machine has joined a network.
+    package let readRole = Latest<@Sendable (NetworkRole) -> FormerNetwork?>({ _ in nil })
     /// Called with the snapshots before and after, when a source changes a recovered history. It may be called again.
     package let onNewerHistory = Latest<@Sendable ([Snapshot], [Snapshot]) throws -> Void>({ _, _ in })
     /// Called with the settings of such a history, if they differ from those before.

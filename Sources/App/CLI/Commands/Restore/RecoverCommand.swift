@@ -220,7 +220,7 @@ extension RecoverCommand {
                     + "`quloud recover --listen` if it replaces the broker host")
         }
         if !stores.isEmpty, rescuers.isEmpty, node.configuration.fabric.broker == .embedded,
-            !node.configuration.runsSharedBroker
+            !node.configuration.runsSharedBroker, report.network == nil
         {
             session.output.note(
                 "if the lost machine had holders, run `quloud join` next, or `quloud recover --listen` if it was the "

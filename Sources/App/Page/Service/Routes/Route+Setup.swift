@@ -10,6 +10,10 @@ extension Route {
             try await call.firstRun.begin(try call.body())
             return .json([String: String](), status: 202)
         },
+        .post("setup/sources", .session) { call in
+            try call.firstRun.supply(try call.body())
+            return .json([String: String](), status: 202)
+        },
         .post("setup/cancel", .session) { call in
             await (try call.firstRun).cancel()
             return .empty

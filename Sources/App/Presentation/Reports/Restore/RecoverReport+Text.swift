@@ -15,6 +15,7 @@ extension RecoverReport {
                 "\nholders will keep the data until at least \(time.date($0)); the running node renews the leases"
             } ?? "")
             + (settings.map { "\n" + $0.text(holdEnds: "you restore with `--to /` or back up by hand") } ?? "")
+            + (networkText.map { "\n" + $0 } ?? "")
             + (awaited.map { "\n" + $0.text } ?? "")
     }
 

@@ -29,6 +29,7 @@ package struct RecoverRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RecoverReport {
         let owner = try node.owner()
         var wait = HolderWait(owner.context, node.friends, for: waitSeconds, emit: emit)
+        var reconnecting = ReconnectWait(owner.context, observer: OperationEvent.observer(emit))
         let start = owner.context.time.uptime
         @Sendable func members() -> Set<NodeID> {
             Set(node.friends.roster?.names.keys.map(\.self) ?? []).subtracting([node.node])
@@ -62,8 +63,11 @@ package struct RecoverRequest: Operation {
                 report.awaited = try await owner.awaitedSources()
                 let missing = try await owner.missingReplicas(in: result)
                 if missing > 0 { report.missingReplicas = missing }
+                let isShort = !isWhole || report.missingReplicas != nil || report.awaited != nil
+                if isShort, try await reconnecting.helps(after: result) { continue }
                 return report
             } catch let error as RecoverError where error != .replaced {
+                if try await reconnecting.helps(after: error, among: members()) { continue }
                 guard try await wait.untilWorthRetrying() else { throw error }
             }
         }
@@ -179,6 +183,8 @@ package struct RecoverReport: Codable, Sendable, Equatable {
     package var damagedStores: [String]?
     /// Members that were not connected, or that store nothing for others.
     package var offline: [String]?
+    /// The lost machine's network, unless this machine has joined one.
+    package var network: FormerNetwork?
     /// The lost machine's disks, buckets and members that have not answered. Backups are on hold until they do.
     package var awaited: [AwaitedSource]?
     /// Replicas on holders that the lost machine's settings asked for, and that were not found; nil if there are none.

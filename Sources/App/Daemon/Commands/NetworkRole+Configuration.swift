@@ -27,11 +27,13 @@ extension NetworkRole {
 
 extension OwnerService {
     /// Proposes this machine's role in its network for the custody log, unless that has it already.
-    func proposeRole(in configuration: Configuration, of node: NodeID) async throws {
+    func proposeRole(in configuration: Configuration) async throws {
         // A command beside the daemon has another way to the broker.
         guard !configuration.fabric.leadsToOwnBroker else { return }
+        // The lost machine's role says how to reach the sources that are still awaited.
+        guard try await !awaitsSources() else { return }
         let recorded = try await context.catalog.recordedNetworkRole()
-        var role = NetworkRole(configuration, of: node)
+        var role = NetworkRole(configuration, of: try configuration.directory.nodeKeys().id)
         if role.kind == .host { role.escrow = try escrow(in: configuration.directory, besides: recorded?.escrow ?? []) }
         guard let update = role.update(over: recorded) else { return }
         try await propose([.extended(name: ExtensionRecord.network, content: update.encoded)])

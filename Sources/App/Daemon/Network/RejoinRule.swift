@@ -9,6 +9,17 @@ import QuloudServices
 enum RejoinRule {
     private static let firstUnprivilegedPort: UInt16 = 1024
 
+    /// The lost machine's network as a machine with this configuration stands to it; nil if that has joined one.
+    static func network(of role: NetworkRole, for configuration: Configuration) -> FormerNetwork? {
+        guard configuration.fabric.broker == .embedded else { return nil }
+        guard role.kind == .host, configuration.runsSharedBroker else {
+            return network(of: role, publicHost: configuration.broker.publicHost)
+        }
+        var resumed = FormerNetwork(.host, address: configuration.broker.listen)
+        resumed.isResumed = true
+        return resumed
+    }
+
     /// - Parameter publicHost: from the saved settings. Its port is the best guess where the role has no address.
     static func network(of role: NetworkRole, publicHost: String) -> FormerNetwork? {
         switch role.kind {

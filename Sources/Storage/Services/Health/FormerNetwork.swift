@@ -1,3 +1,5 @@
+import QuloudOwner
+
 /// The network that the lost machine was in, for a recovery that did not start from that network.
 package struct FormerNetwork: Codable, Sendable, Equatable {
     package enum Role: String, Codable, Sendable, CaseIterable { case host, member, stranger, external }
@@ -15,5 +17,18 @@ package struct FormerNetwork: Codable, Sendable, Equatable {
 
     package init(_ role: Role, address: String? = nil, name: String? = nil, hostName: String? = nil) {
         (self.role, self.address, self.name, self.hostName) = (role, address, name, hostName)
+    }
+}
+
+extension [AwaitedSource] {
+    /// With the way to those that are not stores. nil: this machine has joined a network, or the way is not known.
+    package func reached(through network: FormerNetwork?) -> [AwaitedSource] {
+        map { source in
+            guard !source.kind.isStore else { return source }
+            var source = source
+            source.network = network
+            if let network { source.needsNetwork = !network.isResumed }
+            return source
+        }
     }
 }
