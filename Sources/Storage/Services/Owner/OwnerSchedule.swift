@@ -175,6 +175,8 @@ package actor OwnerSchedule {
             },
             PeriodicTask("rehearsals", title: "a scheduled rehearsal", after: Self.hour / 4, every: Self.hour / 6) {
                 observer in
+                // Until then, nobody knows which head a rehearsal should find.
+                guard try await !self.owner.awaitsSources() else { return }
                 for target in try await self.owner.dueRehearsals() {
                     _ = try await self.perform(RehearsalRequest.name) {
                         try await $0.rehearse(target, observer: observer)
@@ -310,8 +312,7 @@ package actor OwnerSchedule {
             try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
             uniquingKeysWith: { $1 })
         let unfinished = try await owner.failedChecks().filter { $0.check == .drill }.map(\.set)
-        // Files that are on a source which a recovery has not searched would count as lost.
-        guard try await context.unsearchedSources().isEmpty else { return }
+        guard try await !owner.hasUncheckedBackups() else { return }
         var failure: (any Error)?
         for snapshot in try await owner.newestOfEachSet() {
             if let at = last[snapshot.notes.set].flatMap(\.self), !unfinished.contains(snapshot.notes.set),

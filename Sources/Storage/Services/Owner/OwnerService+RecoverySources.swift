@@ -79,6 +79,12 @@ extension OwnerService {
         return awaited.reached(through: try await context.catalog.networkRole().flatMap(sources.readRole.value))
     }
 
+    /// Whether some of the newest backups lack data that an unsearched source may have. A drill would call it lost.
+    func hasUncheckedBackups() async throws -> Bool {
+        guard try await !context.unsearchedSources().isEmpty else { return false }
+        return try await recoverability().backups.contains { $0.storedSpareHolders < 0 }
+    }
+
     /// How many replicas on peers the lost machine's settings asked for, and a recovery did not find.
     func missingReplicas(in result: RecoverResult) async throws -> Int {
         let members = try await context.catalog.recovery()?.entries.count { $0.source.kind == .member } ?? 0

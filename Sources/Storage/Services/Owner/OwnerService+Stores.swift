@@ -76,6 +76,11 @@ extension OwnerService {
     /// For work that reads the backups. Without the disks, a drill would record a loss, and a reseal would stop halfway.
     package func requireDisks(to purpose: String) async throws {
         try requireStore()
+        guard try await !hasUncheckedBackups() else {
+            throw Failure(
+                .failed, "cannot \(purpose): some data may be on a source that the recovery has not searched yet",
+                hint: "`quloud status` names it, and says how to reach it")
+        }
         guard try await needsDisk() else { return }
         throw Failure(
             .failed, "cannot \(purpose): some data is only on a disk that is away",
