@@ -58,6 +58,7 @@ private final class Node: OperationRunner {
         ("members/invite", #""name":"a","replaces":true,"#),
         ("restores/undo", #""restore":"a","#), ("staging/clear", ""), ("friends-data/move", #""disk":"/a","#),
         ("members/join", #""invitation":"a","#), ("accept", #""set":"a","#),
+        ("recovery/without", #""name":"a","#),
         ("prune", #""dropsUnfinished":true,"#),
         ("pin", #""snapshots":["a"],"isPinned":false,"#),
         ("vaults/trust", #""vault":"a","trustees":[],"#), ("vaults/entitle", #""vault":"a","card":"b","#),

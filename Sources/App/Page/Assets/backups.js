@@ -21,6 +21,7 @@ function stateBadge(set) {
   if (set.isRunning) return badge(isFlagged ? "attention" : "note", "Running");
   if (set.problem) return badge("attention", "Failed");
   if (!set.lastAt) return badge(isFlagged ? "attention" : "note", "Not backed up yet");
+  if (safety?.isUnchecked) return badge("attention", "Not checked");
   if (safety && !safety.isRestorable) return badge("loss", "Cannot be restored now");
   if (set.missed || safety?.shrunk.length) return badge("attention", "Files missing");
   if (overview.status.owner?.isUnchecked) return badge("note", "Not checked yet");

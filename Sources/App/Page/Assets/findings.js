@@ -50,6 +50,14 @@ const prune = () => button("Free space", async () => {
 });
 
 /** @type {Remedy} */
+const goOnWithout = (_, { about: name }) => button("Go on without it", async () => {
+  const text = "Do this only if it is gone for good, or has no newer backups than those that are listed now. "
+    + "If it turns up with newer ones, backups stop until you recover again.";
+  await ask(`Stop waiting for ${name}?`, h("p", {}, text), "Stop waiting", () => act("recovery/without", { name }));
+  await loadOverview();
+});
+
+/** @type {Remedy} */
 const lastGood = (_, { snapshot }) => snapshot !== undefined && h("a.button", { href: address("restore", { snapshot }) }, "Restore files");
 
 /**
@@ -84,6 +92,7 @@ const REMEDIES = [
   ["source_shrunk source_replaced source_damaged dump_failed", lastGood, backUp, accept],
   ["source_skipped server_live", editSet, accept],
   ["holds_large", accept],
+  ["recovery_waits", goOnWithout],
   ["chunks_lost snapshots_unlearnt leases_ended head_thin logs_stuck settings_unsaved", heal],
   ["chunks_below_quorum not_restorable site_only redundancy_weak", heal, friends],
   ["holder_full", heal, prune, friends],

@@ -22,7 +22,7 @@ interface SetState {
 }
 interface Safety {
   kind: string; name: string; isRestorable: boolean; survivesMachineLoss: boolean; spareHolders: number;
-  shrunk: unknown[];
+  shrunk: unknown[]; isUnchecked?: boolean;
 }
 interface KeyRequest { id: string; vault: string; person: string; readyAt?: number; isOpen: boolean }
 interface Bucket { address: string; auditedBytes: number; scrubbedBytes: number; limitBytes?: number }

@@ -51,6 +51,9 @@ extension StatusReport {
         report.holder?.bucket?.endpoint = ""
         report.holder?.problem = holder?.problem.map { _ in "the store has a problem: \(Self.hidden)" }
         guard let owner else { return report }
+        for (index, source) in (owner.awaitedSources ?? []).enumerated() where source.problem != nil {
+            report.owner?.awaitedSources?[index].problem = Self.hidden
+        }
         report.owner?.keyRequests = []
         report.owner?.keyDisclosures = nil
         report.owner?.revokedWorkers = nil

@@ -61,12 +61,12 @@ extension UncheckedData {
 }
 
 extension GiveUpSourcesReport {
+    package var outcome: String {
+        guard !givenUp.isEmpty else { return "the recovery had already stopped waiting for that" }
+        return "the recovery no longer waits for \(SafeText.line(Wording.enumeration(givenUp)))"
+    }
+
     package var text: String {
-        let names = SafeText.line(Wording.enumeration(givenUp))
-        let done =
-            givenUp.isEmpty
-            ? "the recovery was no longer waiting for that"
-            : "the recovery no longer waits for \(names); if newer backups turn up there, run `quloud recover` again"
-        return done + "\n" + (awaited?.text ?? "no source is awaited any more, so backups can go on")
+        outcome + "\n" + (awaited?.text ?? "no source is awaited any more, so backups can go on")
     }
 }

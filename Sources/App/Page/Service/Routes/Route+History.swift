@@ -20,6 +20,11 @@ extension Route {
             let request = PruneRequest(dropsUnfinished: try call.body(Body.self).dropsUnfinished ?? false)
             return try call.begin("Prune", request) { ($0.text, nil) }
         },
+        .post("recovery/without", .password) { call in
+            struct Body: Decodable { let name: String }
+            let report = try await call.perform(GiveUpSourcesRequest([try call.body(Body.self).name]))
+            return .outcome(report, report.outcome)
+        },
         .get("forgotten") { try await $0.report(SnapshotsRequest(areForgotten: true)) },
         .post("undelete", .session) { call in
             struct Body: Decodable { let snapshot: String }
