@@ -1,4 +1,6 @@
 import Foundation
+import QuloudCore
+import QuloudCrypto
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
@@ -45,10 +47,11 @@ import Testing
     }
 
     private func wordsFile(of node: Node) async throws -> String {
-        struct Shown: Decodable { let words: [String] }
-        let words = try await node.must("key", "show", "--yes", "--json").object(Shown.self).words
+        let lines = try String(contentsOfFile: node.data + "/owner.key", encoding: .utf8).split(separator: "\n")
+        let root = try #require(Hex.decode(String(lines[1])))
+        let words = try RecoveryWords.encode(SecretBytes(copying: root))
         let file = node.folder + "/words"
-        FileManager.default.createFile(
+        _ = FileManager.default.createFile(
             atPath: file, contents: Data(words.joined(separator: " ").utf8), attributes: [.posixPermissions: 0o600])
         return file
     }
@@ -170,6 +173,26 @@ import Testing
             #expect(!FileManager.default.fileExists(atPath: stray))
             try await backUp(pair.member, of: pair)
             #expect(try await pair.member.run("fix", "broker").exit != .code(0))
+        }
+    }
+
+    /// `export` puts a new chunk on the disk alone, and the disk is then carried away.
+    @Test(.longForm) func aTokenComesBackAfterAnExportAndFromADiskThatAFriendHandsBack() async throws {
+        try await withBackups { pair in
+            let (member, folder) = (pair.member, pair.folder.path)
+            let words = try await wordsFile(of: member)
+            await member.stop()
+            _ = FileManager.default.createFile(
+                atPath: folder + "/token", contents: Data("token-3f9a".utf8), attributes: [.posixPermissions: 0o600])
+            try await member.must("notify", "add", "ntfy", "http://127.0.0.1:9/", "--secret-file", folder + "/token")
+            try await member.must("export", folder + "/seed", folder + "/documents/many")
+            for name in ["token", "seed"] { try FileManager.default.removeItem(atPath: "\(folder)/\(name)") }
+            try await pair.host.must("holdings", "export", "member", folder + "/back")
+            let new = Node("new", in: pair.folder, member.settings)
+            let outcome = try await new.run(
+                "recover", "--from", folder + "/back", "--words-file", words, "--data-dir", new.data, "--json")
+            let file = try #require(try outcome.object(RecoverReport.self).settings?.files?.restored.first?.file)
+            #expect(try String(contentsOfFile: file, encoding: .utf8) == "token-3f9a")
         }
     }
 

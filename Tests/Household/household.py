@@ -57,6 +57,7 @@ import rejoining
 import restore_helper
 import rooms
 import routers
+import saved_files
 import service
 import slow_recovery
 import sources
@@ -94,7 +95,7 @@ STORIES = {
     "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
-    "disk-damaged": damaged_disk.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
+    "disk-damaged": damaged_disk.story, "saved-files": saved_files.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
     "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.

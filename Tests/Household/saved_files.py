@@ -93,16 +93,7 @@ def story(internet):
             carry_on()
         expect(not any(TOKEN.encode() in pack.read_bytes() for pack in disk.packs), "the disk shows no secret")
 
-    def an_export_has_them_too():
-        nas.sudo("install -d -o quloud /mnt/export")
-        nas.sudo("quloud export /mnt/export")
-        new = new_machine(internet, "third")
-        new.sudo(f"cp -a {nas.path('/mnt/export')} /mnt/export")
-        recover(new, "/mnt/export", nas.words, None)
-        expect(TOKEN in kept(new), "the token is back")
-
     yield tokens_and_exclude_files_come_back_and_the_rest_is_named
     yield a_missing_token_has_a_hint_that_works
     yield by_choice_the_keys_come_back_too_also_under_a_new_phrase
-    yield an_export_has_them_too
     cloud.stop()

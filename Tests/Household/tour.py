@@ -333,6 +333,11 @@ class Tour:
         try:
             self.sudo("quloud config unset holder.capacity").says("takes effect when the daemon starts")
             self.sudo("quloud notify remove command")
+            self.sudo("quloud notify add ntfy http://127.0.0.1:9/topic")
+            self.sudo("quloud notify secret ntfy", given="a token")
+            self.sudo("quloud notify url ntfy", given="http://127.0.0.1:9/secret-topic")
+            expect("topic" not in self.configuration.read_text(), "the URL has left the configuration")
+            self.sudo("quloud notify remove ntfy")
             self.sudo(f"quloud sets add 'tax papers' {TAX} --schedule manual")
             annotated = self.configuration.read_text().replace('"tax papers"', '"tax papers"  # for the accountant')
             self.configuration.write_text(annotated)
@@ -480,6 +485,17 @@ class Tour:
         self.sudo("systemctl start quloud")
         expect(self._snapshots().keys() == snapshots, "all snapshots are back")
         expect(readme.restores(self.garden), "so are the files")
+
+    def a_lost_configuration_and_catalog_are_fixed(self):
+        snapshots, text = self._snapshots().keys(), self.configuration.read_text()
+        self.sudo("systemctl stop quloud")
+        try:
+            self.configuration.unlink()
+            self.garden.path("/var/lib/quloud/catalog.sqlite").write_bytes(bytes(8192))
+            self.sudo(self.sudo("quloud doctor", 3).says("`(quloud fix)`")[1]).says("rebuilt the catalog")
+        finally:
+            self.sudo("systemctl start quloud")
+        expect(self.configuration.read_text() == text and self._snapshots().keys() == snapshots, "both are as before")
 
     def a_room_is_answered_and_counted(self):
         example = self.sudo("quloud room create --example").output

@@ -10,6 +10,6 @@ struct HolderHintTests {
         var holder = Samples.holder
         (holder.problem, holder.fault) = (fault.text, "\(fault)")
         let finding = try #require(holder.findings(TimeText(now: 0, isUTC: true)).first)
-        #expect(finding.hint.contains("rebuild the index") == [.absent, .missingFiles].contains(fault))
+        #expect(finding.hint.contains("`quloud fix blobs`") == [.absent, .missingFiles].contains(fault))
     }
 }

@@ -13,6 +13,23 @@ extension SystemTests {
             try OwnerKeys(root: SecretBytes(copying: [UInt8](repeating: number, count: 32)))
         }
 
+        @Test func theSavedFilesMoveUnderTheNewWords() async throws {
+            try await World.with(holders: 2) { world, _ in
+                let owner = try world.owner(1)
+                owner.tree.fillHome()
+                let files = SavedFiles([.init(.notification, "/token"): .bytes([1, 2, 3])])
+                try await FileKeeper(owner.context).propose(files)
+                _ = try await owner.backup()
+                // A recovered catalog has only the head's word for them.
+                let recovered = try world.owner(1)
+                _ = try await recovered.recover()
+                _ = try await RootChange(recovered.context, to: keys(2)).run()
+                let anew = try world.owner(2)
+                _ = try await anew.recover()
+                #expect(try await FileKeeper(anew.context).saved() == files)
+            }
+        }
+
         @Test func newWordsLeadToEverythingAndOldOnesToNothingNew() async throws {
             try await World.with(holders: 3) { world, holders in
                 let owner = try world.owner(1)

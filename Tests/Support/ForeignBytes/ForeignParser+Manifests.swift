@@ -5,7 +5,8 @@ import QuloudOwner
 extension ForeignParser {
     /// What an owner reads back of its own: records, roots, the list of snapshots, what a head points to.
     static let manifests = [
-        manifestRecord, manifestStream, manifestRoot, snapshotList, headContent, fileContent, custodyEntry, custodyLog,
+        manifestRecord, manifestStream, manifestRoot, snapshotList, headContent, savedFiles, fileContent, custodyEntry,
+        custodyLog,
     ]
 
     private static let refs = [ForeignKeys.chunk, ForeignKeys.otherChunk].map {
@@ -102,12 +103,21 @@ extension ForeignParser {
     }
 
     private static let headContent = ForeignParser("head-content") {
-        [
-            HeadContent(list: []).encoded, HeadContent(list: refs).encoded,
+        var withFiles = HeadContent(list: refs)
+        withFiles.files = refs.first
+        return [
+            withFiles.encoded, HeadContent(list: []).encoded, HeadContent(list: refs).encoded,
             HeadContent(list: refs, isIndexed: true).encoded,
         ]
     } parse: { bytes in
         .canonical(try HeadContent(encoded: bytes).encoded, bytes)
+    }
+
+    private static let savedFiles = ForeignParser("saved-files") {
+        let files = SavedFiles([.init(.notification, "/token"): .bytes([1, 2]), .init(.excludes, "/list"): .tooLarge])
+        return [SavedFiles().encoded, files.encoded]
+    } parse: { bytes in
+        .canonical(try SavedFiles(encoded: bytes).encoded, bytes)
     }
 
     private static let fileContent = ForeignParser("file-content") {

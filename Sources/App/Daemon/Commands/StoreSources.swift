@@ -54,9 +54,6 @@ extension NodeSetup {
         try edit.save(paths)
         report.settings = report.settings ?? RestoredSettings(file: file)
         report.settings?.stores = all.filter { !own.contains($0) }.map(\.name)
-        report.settings?.missingFiles += all.map(\.credentialsFile).filter {
-            !$0.isEmpty && (try? BoundedFile.exists($0)) != true
-        }
     }
 }
 

@@ -35,6 +35,7 @@ struct RecoveryUpkeep: Sendable {
         do { try await owner.proposeRole(in: configuration) } catch {
             logger.tellFailure(of: "saving the role in the network", error)
         }
+        await owner.proposeFiles(of: configuration)
         // Those of an earlier release, or from a time when the owner role was not running.
         do { try await owner.propose(expelled: try directory.state.strangers.read()?.expelled ?? []) } catch {
             logger.tellFailure(of: "saving the expelled strangers", error)
@@ -71,6 +72,8 @@ struct RecoveryUpkeep: Sendable {
         var rebooked: Set<NodeID> = []
         var backoff = Backoff(.seconds(4), upTo: .seconds(600))
         repeat {
+            // A token can be replaced without a word to the node.
+            await owner.proposeFiles(of: configuration)
             do { try await rebook(besides: &rebooked) } catch {
                 logger.tellFailure(of: "renewing recovered leases", error)
             }

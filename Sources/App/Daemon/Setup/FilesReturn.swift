@@ -3,6 +3,7 @@ import QuloudCore
 import QuloudFiles
 import QuloudOwner
 import QuloudServices
+import QuloudSystem
 
 /// The saved files, as far as a recovery could read them.
 struct FoundFiles: Sendable {
@@ -65,6 +66,29 @@ struct FilesReturn: Sendable {
         if let problem = found.problem { return "could not be fetched (\(problem))" }
         if found.saved[named.name] == .tooLarge { return "was too large to save" }
         return named.setting == nil ? nil : "the lost machine had not saved"
+    }
+}
+
+extension NodeSetup {
+    /// The last step of a recovery, once the configuration has all that names a file.
+    func inheritFiles(_ found: FoundFiles, into report: inout RecoverReport) {
+        let paths = ConfigurationPaths.current(environment: Environment.all())
+        var (files, missing) = (ReturnedFiles(), [String]())
+        do {
+            (files, missing) = try FilesReturn(found: found, file: file, paths: paths, directory: directory).run()
+        } catch {
+            // The catalog is worth more than these.
+            let failure = Failure(explaining: error)
+            files.lacking = [
+                .init(
+                    purpose: "any token, key or exclude file", reason: "could not be written (\(failure.message))",
+                    hint: "correct that, and run `quloud recover` again")
+            ]
+        }
+        guard files != ReturnedFiles() else { return }
+        report.settings = report.settings ?? RestoredSettings(file: file)
+        report.settings?.files = files
+        report.settings?.missingFiles = missing
     }
 }
 

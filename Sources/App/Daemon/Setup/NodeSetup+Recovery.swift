@@ -20,8 +20,11 @@ extension NodeSetup {
         let expelledStrangers: Set<Bytes32>
         let newestSnapshot: UInt64
         let network: NetworkEstate
+        let files: FoundFiles
 
-        init(_ catalog: any OwnerCatalog) async throws {
+        init(_ context: OwnerContext) async throws {
+            let catalog = context.catalog
+            files = try await FoundFiles(context)
             settings = try await catalog.savedSettings()
             isComplete = try await catalog.custody().missing.isEmpty
             grants = try await catalog.grantedBytes()
@@ -152,13 +155,13 @@ extension NodeSetup {
                         return try await services.perform(request, emit: emit)
                     }
                     guard let hub = $0.hosting.value?.hub else {
-                        return (try await recovery(), try await Estate(owner.context.catalog))
+                        return (try await recovery(), try await Estate(owner.context))
                     }
                     let host = HostRecovery(
                         hub: hub, owner: owner, wait: memberWait, isForMembersOnly: isForMembersOnly,
                         emit: emit)
                     let report = try await host.run(recovery)
-                    return (report, try await Estate(owner.context.catalog))
+                    return (report, try await Estate(owner.context))
                 }
             } catch let found as HostRecovery.FabricKeyFound {
                 try SecretFile.fabric.write(found.secret, to: directory.fabricKey, replacing: true)

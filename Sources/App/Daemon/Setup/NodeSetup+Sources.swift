@@ -32,7 +32,9 @@ extension NodeSetup {
         let saved = estate.settings.flatMap { try? PortableSettings(stored: $0, paths: paths) }?.stores ?? []
         let awaited = Set((report.awaited ?? []).map(\.id)).subtracting(known.map(\.id))
         var found: [Configuration.Store] = []
-        for store in saved where awaited.contains(store.id) {
+        for former in saved where awaited.contains(former.id) {
+            // If its key cannot be written, `inheritFiles` says so.
+            let store = (try? directory.restoringKey(of: former, from: estate.files.saved)) ?? former
             // One that is not there stays awaited, and the report says so.
             if (try? await StoreChoice(store).look())?.id?.description == store.id { found.append(store) }
         }

@@ -78,8 +78,7 @@ struct NodeSetup: Sendable {
             guard !directory.hasOwner, !directory.hasCatalog else {
                 throw Failure(
                     .failed, "an owner already exists in \(directory.path), but node.key is missing",
-                    hint:
-                        "restore node.key from a backup, or run `quloud recover` with another --data-dir")
+                    hint: "restore node.key from a backup, or run `quloud fix`")
             }
         }
         let hasConfiguration = access(file, F_OK) == 0 && unfinished != file
@@ -177,6 +176,7 @@ struct NodeSetup: Sendable {
             report.list(hosting, in: file)
             if isPseudonym { try keepPseudonymous() }
             try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
+            inheritFiles(estate.files, into: &report)
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {
                 if (try? aside.key.isLocked) == true {
@@ -237,7 +237,7 @@ struct NodeSetup: Sendable {
         guard access(key.path, F_OK) == 0 else {
             throw Failure(
                 .failed, "\(directory.path) contains a catalog, but not its owner key",
-                hint: "move catalog.sqlite* out of the data directory, or recover into another --data-dir")
+                hint: "run `quloud fix`, or recover into another --data-dir")
         }
         guard try key.headKey() == OwnerKeys(root: root).headKey else {
             throw Failure(

@@ -31,7 +31,7 @@ struct SettingsReturn: Sendable {
             report = RestoredSettings(file: file)
             report.problem = Failure(explaining: error).message
         }
-        if !isMerged || report.problem != nil || !report.kept.isEmpty {
+        if !isMerged || report.problem != nil || !report.kept.isEmpty || report.skipped != nil {
             let copy = configuration.directory.recoveredSettings
             try AtomicFile.write(stored, to: Array(copy.utf8), permissions: 0o600, replacing: true)
             report.copy = copy
@@ -81,10 +81,7 @@ struct SettingsReturn: Sendable {
 
         (report.sets, report.notifications) = (backups.map(\.name), notifies.map(\.title))
         report.commands = (backups.flatMap { [$0.before, $0.after] } + notifies.map(\.command)).filter { !$0.isEmpty }
-        let targets = notifies.flatMap { [$0.secretFile, $0.webhook, $0.ntfy, $0.gotify, $0.ping] }
-        report.missingFiles = (backups.map(\.excludeFile) + targets).filter {
-            $0.hasPrefix("/") && (try? BoundedFile.exists($0)) != true
-        }
+        report.skipped = saved.skipped.isEmpty ? nil : saved.skipped
         return configuration.backups + backups
     }
 }

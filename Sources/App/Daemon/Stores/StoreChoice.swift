@@ -73,7 +73,7 @@ package struct StoreChoice: Sendable, Equatable {
         guard let credentials else { return }
         let key = try S3Credentials(file: credentials).file
         try DataDirectory(path: directory.credentials).create()
-        store.credentialsFile = "\(directory.credentials)/\(store.id.prefix(16))"
+        store.credentialsFile = directory.credentialsFile(of: store)
         try KeyFile.write(key, to: Array(store.credentialsFile.utf8), replacing: true)
     }
 

@@ -113,6 +113,12 @@ extension HistoryError: ExplainedError {
 
     package var failure: Failure {
         switch self {
+        case .behind(0, let found):
+            Failure(
+                .history, "this machine's catalog is empty, but holders have catalog head \(found)",
+                hint:
+                    "if another machine uses this recovery phrase, stop it; then stop this node and run `quloud fix catalog`"
+            )
         case .behind(let known, let found):
             other("holders have catalog head \(found), this machine has \(known)")
         case .forked(let head): other("holders have a different catalog head \(head)")

@@ -30,6 +30,8 @@ extension OwnerService {
         }
         if try await context.catalog.savedSettings() ?? [] != settings {
             gaps.append(RecoveryGap(.settings, since: waiting.first { $0.kind == .settingsSaved }?.at.milliseconds))
+        } else if let since = try await FileKeeper(context).unsavedSince() {
+            gaps.append(RecoveryGap(.settings, since: since.milliseconds))
         }
         return gaps
     }
@@ -37,16 +39,17 @@ extension OwnerService {
     /// Writes a catalog head at once if a recovery depends on a proposed entry, and a holder is there to take it.
     package func saveForRecovery() async throws {
         let waiting = try await context.catalog.proposals(limit: .max).map(\.entry)
-        guard !waiting.isEmpty, try await context.catalog.head() != nil else { return }
+        let hasNewFiles = try await FileKeeper(context).unsavedSince() != nil
+        guard !waiting.isEmpty || hasNewFiles, try await context.catalog.head() != nil else { return }
         let expelled = try await context.catalog.expelledMembers()
         let isUrgent = waiting.contains { entry in
             if case .memberAdmitted(let member) = entry.fact { return expelled[member.node] != nil }
             return entry.kind == .memberExpelled || entry.kind == .settingsSaved || entry.expelsStranger
         }
         // A disk that does not know of the network cannot lead a recovery to it.
-        guard try await context.catalog.hasUnsavedNetworkRole() || isUrgent else { return }
+        guard try await context.catalog.hasUnsavedNetworkRole() || isUrgent || hasNewFiles else { return }
         if context.stores.writable.isEmpty, try await Discovery(context).takers().isEmpty { return }
-        try await writeCustody()
+        try await writeHistory(.keep, observer: { _ in })
     }
 }
 

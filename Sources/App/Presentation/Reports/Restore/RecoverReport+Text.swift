@@ -112,7 +112,8 @@ extension RestoredSettings {
                 ["these settings run the following commands; check them before you start the node:"]
                 + commands.map { "  \($0)" }
         }
-        lines += listed("files that the settings need but this machine lacks", missingFiles)
+        lines += files?.lines ?? []
+        lines += (skipped ?? []).map { "warning: left out a saved setting: \($0)" }
         lines += listed("schedules on hold until \(holdEnds)", heldSets)
         lines += listed("not restored, because this machine has its own values", kept)
         if let problem { lines.append("the settings were not restored: \(problem)") }

@@ -203,6 +203,10 @@ package struct RestoredSettings: Codable, Sendable, Equatable {
     package var commands: [String] = []
     /// Files that the settings refer to and that do not exist on this machine.
     package var missingFiles: [String] = []
+    /// Tokens, keys, passwords and exclude files that this machine lacked; nil if there were none.
+    package var files: ReturnedFiles?
+    /// Why some saved keys were left out, such as those of a later version; nil if none were.
+    package var skipped: [String]?
     /// Own stores that were written to the configuration; nil if there are none.
     package var stores: [String]?
     /// Sets whose scheduled backups are on hold until the sets are restored.
