@@ -496,6 +496,7 @@ class Tour:
         finally:
             self.sudo("systemctl start quloud")
         expect(self.configuration.read_text() == text and self._snapshots().keys() == snapshots, "both are as before")
+        expect(self.configuration.stat().st_uid == self.garden.path("/var/lib/quloud").stat().st_uid != 0, "root wrote nothing")
 
     def a_room_is_answered_and_counted(self):
         example = self.sudo("quloud room create --example").output
