@@ -1,4 +1,5 @@
 import QuloudConfiguration
+import QuloudControl
 import QuloudCore
 import QuloudRuntime
 import QuloudServices
@@ -28,5 +29,19 @@ extension QuloudNode {
         let fix = NodeFix(
             configuration: configuration, file: configurationFile, choices: choices, logger: logger, emit: emit)
         return try await explained { try await fix.run() }
+    }
+
+    /// Keeps the copy for `quloud fix` up to date on a node whose daemon does not.
+    package static func copyConfiguration(_ loaded: Configuration, from file: String, logger: Logger) async {
+        guard !loaded.directory.daemon.isThere else { return }
+        await ConfigurationCopy(in: loaded.directory).update(from: file, logger: logger)
+    }
+
+    /// Why the node in this data directory cannot run without `file`; nil if there is no node.
+    package static func lostConfiguration(_ file: String, of defaults: Configuration) -> Failure? {
+        guard defaults.directory.hadNode else { return nil }
+        return Failure(
+            .notFound, "a node already exists in \(defaults.directory.path), but \(file) is missing",
+            hint: "run `quloud fix`, or specify the node's file with --config FILE")
     }
 }

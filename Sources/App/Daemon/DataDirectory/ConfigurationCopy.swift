@@ -1,6 +1,5 @@
 import Glibc
 import QuloudConfiguration
-import QuloudControl
 import QuloudCore
 import QuloudFiles
 import QuloudRuntime
@@ -37,21 +36,5 @@ struct ConfigurationCopy: Sendable {
         do { try await DataDirectory.files.run { try update(from: file) } } catch {
             logger.tellFailure(of: "copying the configuration to \(path)", error)
         }
-    }
-}
-
-extension QuloudNode {
-    /// Keeps the copy for `quloud fix` up to date on a node whose daemon does not.
-    package static func copyConfiguration(_ loaded: Configuration, from file: String, logger: Logger) async {
-        guard !loaded.directory.daemon.isThere else { return }
-        await ConfigurationCopy(in: loaded.directory).update(from: file, logger: logger)
-    }
-
-    /// Why the node in this data directory cannot run without `file`; nil if there is no node.
-    package static func lostConfiguration(_ file: String, of defaults: Configuration) -> Failure? {
-        guard defaults.directory.hadNode else { return nil }
-        return Failure(
-            .notFound, "a node already exists in \(defaults.directory.path), but \(file) is missing",
-            hint: "run `quloud fix`, or specify the node's file with --config FILE")
     }
 }
