@@ -65,6 +65,7 @@ import store_states
 import strangers
 import tables
 import tour
+import undo
 import versions
 import web_restore
 import web_ui
@@ -91,7 +92,7 @@ STORIES = {
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
     "jobs-host-off": jobs.host_off, "broker-crash": outages.broker_crash,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
-    "previous-links": versions.previous_links, "places": places.story,
+    "previous-links": versions.previous_links, "places": places.story, "undo": undo.story,
     "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
@@ -106,7 +107,7 @@ SHORT_FORM = [
     "store-states", "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
-    "restore-helper", "places", "one-port", "broker-crash",
+    "restore-helper", "places", "undo", "one-port", "broker-crash",
     "all-sources", "hardening", "break-in", "full-stores", "rejoin-wizard",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]

@@ -203,9 +203,8 @@ def story(internet):
         shell("mkdir -p /srv/some/raw /srv/unmounted; echo 1 >/srv/some/file")
         excluding, empty = back_up("/srv/some --exclude raw/"), back_up("/srv/unmounted --as /srv/some/raw", 3)
         shell("echo 2 >/srv/some/raw/new")
-        for snapshot, reason in (excluding, "excluded"), (empty, "has nothing in /srv/some/raw"):
-            nas.sudo(f"quloud restore {snapshot['snapshot']} --to / --delete", 2).says(reason)
-        nas.sudo(f"quloud restore {excluding['snapshot']} --to / --delete --exclude raw/")
+        nas.sudo(f"quloud restore {empty['snapshot']} --to / --delete", 2).says("has nothing in /srv/some/raw")
+        nas.sudo(f"quloud restore {excluding['snapshot']} --to / --delete")
         expect(nas.path("/srv/some/raw/new").exists(), "what was excluded stays")
         nas.sudo(f"quloud forget {empty['snapshot']}")
 

@@ -342,9 +342,15 @@ class Days:
         self.user.press("Overview")
         self.user.sees("backups of samba have been on hold")
         self.user.sees_no("backups of share have been on hold")
+        self.user.sees("its restore left out")
+        self.user.sees_no("Restore everything…")
 
     def no_other_command_was_needed(self):
         typed = {line for machine in self.internet.machines for line in machine.history}
         expect(typed == {"quloud page"}, f"only the installation's command ran: {typed}")
         errors = [one for one in self.user.complaints() if not one.startswith("Failed to load resource")]
         expect(not errors, f"the browser has no complaints: {errors}")
+
+    def the_command_of_the_finding_ends_the_hold(self):
+        self.nas.sudo(re.search(r"(sudo quloud restore .*?)(, which|;)", self.user.text())[1])
+        expect("on hold" not in self.nas.sudo("quloud status", None).text, "the schedule runs again")

@@ -75,7 +75,19 @@ import Testing
             home.restart()
             #expect(try await home.restored(all: true).count == 4)
             #expect(!home.warnings.contains { $0.contains("not restored") })
-            if cause == .lostSettings { #expect(home.warnings.contains { $0.contains("may be outdated") }) }
+            let isDoubtful = home.warnings.contains { $0.contains("may be outdated") }
+            if [.lostSettings, .formerPatternAndChange, .mount].contains(cause) { #expect(!isDoubtful) }
+        }
+    }
+
+    @Test func aSnapshotWithoutItsExclusionsShowsNoDeletion() async throws {
+        try await withDocs { home in
+            home.sets[0].excludes = (0..<2000).map { String(repeating: "x", count: 200) + "\($0)" }
+            home.tree.remove("/data/docs/a")
+            touch("/data/docs", in: home)
+            try await home.backUp("data")
+            #expect(try await home.restored(all: true).count == 4)
+            #expect(home.warnings.contains { $0.contains("does not record what its backup excluded") })
         }
     }
 
