@@ -36,6 +36,10 @@ def story(internet):
         report = nas.json("quloud restore homes --to / --overwrite --no-undo")[-1]
         expect("undoable" not in report and files("/home/bob") == ["./saved:saved"], f"nothing is kept on request: {report}")
 
+    def an_undo_removes_a_new_target():
+        nas.sudo(nas.sudo("quloud restore homes --to /srv/new --overwrite").says(r"`(quloud restores undo \w+)`")[1])
+        expect(not nas.path("/srv/new").exists(), "the folders that the restore made are gone too")
+
     def a_dry_run_of_everything_counts_what_the_restore_writes():
         shell("mkdir -p /srv/data/docs; cd /srv/data; echo 1 >docs/kept; echo 2 >docs/gone; echo 3 >other")
         nas.sudo("quloud backup /srv/data/docs")
@@ -68,6 +72,7 @@ def story(internet):
 
     yield a_lifted_exclusion_deletes_nothing
     yield overwriting_can_be_undone
+    yield an_undo_removes_a_new_target
     yield a_dry_run_of_everything_counts_what_the_restore_writes
     yield overwriting_works_where_the_old_files_do_not_fit
     yield a_restore_that_fills_the_disk_is_undone

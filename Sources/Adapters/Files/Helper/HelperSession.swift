@@ -49,7 +49,7 @@ package final class HelperSession {
         case .fence: reply.fence = ground.fence
         case .begin(let title, let overwrites, let tops):
             guard writer == nil else { throw TreeError(.failed, "a restore has already begun") }
-            ground.tops = tops.compactMap { try? $0.absolutePath() }.map(asideTop)
+            ground.tops = tops.compactMap { try? $0.absolutePath() }.map(asideTop).map(nearestFolder)
             writer = try HelperWriter(ground, title: title, overwrites: overwrites)
             reply.id = writer?.journal.record.id
         case .restores: reply.restores = ground.state.restores().filter { $0.keptUntil > SystemTime().now.milliseconds }
@@ -110,6 +110,13 @@ package final class HelperSession {
         guard ground.state.keeper != 0 else { return top.parent }
         let parent = try? ground.folder.directory(top.parent).status()
         return parent.map { $0.user == geteuid() && $0.permissions & 0o700 == 0o700 } == true ? top.parent : top
+    }
+
+    /// An undo could not remove a folder that the restore has made if it kept the restored files in there.
+    private func nearestFolder(to path: TreePath) -> TreePath {
+        var present = path
+        while present != .base, (try? ground.folder.directory(present)) == nil { present = present.parent }
+        return present
     }
 
     private func freeze(_ folder: TreePath) throws(TreeError) -> SystemPath {

@@ -18,7 +18,9 @@ final class HelperWriter {
     init(_ ground: HelperGround, title: String, overwrites: Bool, isUndo: Bool = false) throws(TreeError) {
         turn = try ground.state.takeTurn(alone: isUndo)
         (self.ground, self.overwrites) = (ground, overwrites)
-        journal = try TreeError.catching { () throws(Errno) in try RestoreJournal(title: title, in: ground.state) }
+        journal = try TreeError.catching { () throws(Errno) in
+            try RestoreJournal(title: title, tops: ground.tops, in: ground.state)
+        }
         mover = AsideMover(ground, journal)
     }
 

@@ -15,8 +15,8 @@ final class RestoreJournal {
         case setAside(RawText, aside: Int, wasOpen: Bool)
         case removedFolder(RawText, HelperAttributes)
         case changedFolder(RawText, HelperAttributes)
-        /// The first step. Without it the journal is of release 0.4, which synced nothing before the end.
-        case began
+        /// The first step, with the highest folders in which an undo may keep what it removes.
+        case began(tops: [RawText])
         /// Entries that were missing, and that the restore was about to add.
         case expected([Expected])
         /// A large file, whose beginning waits under another name if the restore fails.
@@ -42,12 +42,12 @@ final class RestoreJournal {
     private static let expectedMax = 50_000
     private var counts = (written: 0, setAside: 0, bytes: Int64(0))
 
-    init(title: String, in state: HelperState) throws(Errno) {
+    init(title: String, tops: [TreePath], in state: HelperState) throws(Errno) {
         let id = HelperState.newID()
         self.state = state
         record = UndoableRestore(id: id, title: title.plain(sizeMax: 255), startedAt: SystemTime().now.milliseconds)
         file = try state.lock("\(id).journal", creating: true)
-        try append(.began)
+        try append(.began(tops: tops.map { RawText(absolute: $0) }))
         try file.sync()
         try state.save(record)
     }
@@ -112,6 +112,15 @@ final class RestoreJournal {
         // An undo trusts the journal of a finished restore to be whole.
         if (try? file.sync()) == nil { record.written = nil }
         try? state.save(record)
+    }
+
+    /// nil for a journal of release 0.4, which synced nothing before the end.
+    static func tops(in file: FileDescriptor) throws(Errno) -> [TreePath]? {
+        guard let size = HelperFrame.sizes(in: try file.read(at: 0, count: HelperFrame.headerSize))?.json,
+            case .began(let tops)? = HelperFrame.decode(try file.read(at: Int64(HelperFrame.headerSize), count: size))
+                as Step?
+        else { return nil }
+        return tops.compactMap { try? $0.absolutePath() }
     }
 
     /// The last step first. A step that a crash has cut off was not taken.

@@ -18,9 +18,6 @@ struct RestoreUndo {
     /// Entries that the journal names, and that are still aside.
     private var waiting: Set<TreePath> = []
 
-    /// The journal has every step that cannot be inferred.
-    private var isWrittenAhead = false
-
     private var wasInterrupted: Bool { record.written == nil }
 
     private static let reasonsMax = 100
@@ -33,14 +30,15 @@ struct RestoreUndo {
         do throws(Errno) { journal = try ground.state.lock("\(record.id).journal") } catch {
             throw error.code == EWOULDBLOCK ? TreeError(.failed, "that restore is still running") : TreeError(error)
         }
-        ground.tops = record.asideFolders.compactMap { (try? $0.absolutePath())?.parent.parent }
+        let tops = try TreeError.catching { () throws(Errno) in try RestoreJournal.tops(in: journal) }
+        ground.tops = (tops ?? []) + record.asideFolders.compactMap { (try? $0.absolutePath())?.parent.parent }
         let writer = try HelperWriter(ground, title: "Undo of: \(record.title)", overwrites: true, isUndo: true)
         defer { writer.close() }
         var undo = RestoreUndo(ground: ground, writer: writer, record: record)
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
         undo.isJournalled = false
         for position in record.asideFolders.indices { undo.takeBackUnrecorded(below: .base, from: position) }
-        if undo.wasInterrupted, !undo.isWrittenAhead { undo.report.wasInterrupted = true }
+        if undo.wasInterrupted, tops == nil { undo.report.wasInterrupted = true }
         undo.hasReachedLogs = true
         for step in undo.logs { undo.takeBack(step) }
         try writer.sync()
@@ -55,7 +53,7 @@ struct RestoreUndo {
         case .made(let path, _, _, _, _), .madeFolder(let path), .setAside(let path, _, _), .removedFolder(let path, _),
             .changedFolder(let path, _), .beganPart(let path):
             text = path
-        case .began: return isWrittenAhead = true
+        case .began: return
         case .expected(let entries): return takeBack(unrecorded: wasInterrupted ? entries : [])
         }
         do throws(TreeError) { try takeBack(step, at: try text.absolutePath()) } catch { note(error, about: text) }
