@@ -292,8 +292,8 @@ import Testing
             try await small.fillFriend()
             _ = try await small.backUp("/photos", 1_000_000, seed: 2)
             try await small.home.node().owner().publishHead()
-            let refusal = await #expect(throws: PruneError.self) { try await small.home.perform(PruneRequest()) }
-            #expect(refusal?.explain { _ in "ben" }.message.contains("ben is full") == true)
+            let refusal = await #expect(throws: Failure.self) { try await small.home.perform(PruneRequest()) }
+            #expect(refusal?.message.contains(") is full") == true)
 
             // The fire takes the disk too.
             small.home.loseMachine()
@@ -317,11 +317,11 @@ import Testing
     @Test func forgettingFreesAStoreWhileTheFriendIsFullToo() async throws {
         try await withStore(isBucket: false, friend: Small.nearItsReserve) { small in
             let letters = try await small.backUp("/letters", 100_000, seed: 1)
+            try await small.fillFriend()
             let films = try await small.backUp("/films", 2_000_000, seed: 2)
             let owner = try await small.home.node().owner()
             try await owner.writeHistory(.annotate([letters]) { $0.tags = ["kept"] }) { _ in }
             _ = try await small.fill()
-            try await small.fillFriend()
             #expect(try await owner.forget([films]) { _ in } == ([films], 0))
             #expect(try await small.place.blobs.room().freeBytes > 1_000_000)
             #expect(try await small.context.storesWithNewestHead() == [small.id])
