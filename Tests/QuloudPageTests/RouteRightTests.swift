@@ -46,7 +46,8 @@ private final class Node: OperationRunner {
 
     @Test(arguments: [
         "settings", "sets/add", "sets/edit", "channels/add", "members/invite", "shares/create", "password", "phrase",
-        "restores/start", "restores/preview", "shares/open", "stores/add", "dumps/connect", "sets/excludes", "undelete",
+        "phrase/verify", "restores/start", "restores/preview", "shares/open", "stores/add", "dumps/connect",
+        "sets/excludes", "undelete",
     ])
     func theTokenGainsNoRights(path: String) async throws {
         #expect(try await status(path, key: Self.token) == 403)

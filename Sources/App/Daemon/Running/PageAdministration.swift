@@ -3,6 +3,7 @@ import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudPage
+import QuloudPresentation
 import QuloudServices
 import QuloudSystem
 import Synchronization
@@ -160,6 +161,13 @@ final class PageAdministration: Administration {
         let configuration = try await pool.run { [load] in try load() }
         return PhraseReport(try await QuloudNode.recoveryWords(configuration), of: configuration, in: file)
     }
+
+    func sheet(for owner: OwnerStatus) async throws -> BlankSheet {
+        let configuration = try await pool.run { [load] in try load() }
+        return BlankSheet(owner, host: configuration.node.shownName, instructions: .init(configuration, in: file))
+    }
+
+    func words(in text: String) -> [String] { TypedWords.parse(text) }
 
     func join(invitation: String) async throws -> String {
         let (wanted, configuration) = (try SetupPlan.invitation(invitation), try await pool.run(load))

@@ -37,11 +37,16 @@ extension SettingsReport {
 
 extension PhraseReport {
     init(_ words: [String], of configuration: Configuration, in file: String) {
-        let instructions = RecoveryInstructions(
+        self.init(words: words, host: configuration.node.shownName, instructions: .init(configuration, in: file))
+    }
+}
+
+extension RecoveryInstructions {
+    init(_ configuration: Configuration, in file: String) {
+        self.init(
             QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
             isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent,
             stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site),
             withStrangers: configuration.storesBesideFriends)
-        self.init(words: words, host: configuration.node.shownName, instructions: instructions)
     }
 }

@@ -11,7 +11,15 @@ extension RehearsalPorts {
         self.init(
             medium: { try $0.medium() }, openCatalog: { try await directory.scratchCatalog() },
             openIndex: { try await directory.scratchIndex() },
-            checkSettings: { _ = try PortableSettings(stored: $0, paths: .current(environment: Environment.all())) })
+            checkSettings: Self.check)
+    }
+
+    /// A recovery goes on without the keys that it refuses, but this very version has saved them.
+    @Sendable private static func check(settings: [UInt8]) throws {
+        let paths = ConfigurationPaths.current(environment: Environment.all())
+        if let first = try PortableSettings(stored: settings, paths: paths).skipped.first {
+            throw Failure(.failed, first)
+        }
     }
 }
 

@@ -30,6 +30,9 @@ const heal = work("Repair now", "heal", "the repair has started");
 const [friends, settings, sharing] = [link("Open Members", "friends"), link("Open Settings", "settings"), link("Open Sharing", "sharing")];
 
 /** @type {Remedy} */
+const rehearse = (about) => button("Rehearse again", () => start("rehearse", { destinations: [about] }, "the rehearsal has started"));
+
+/** @type {Remedy} */
 const accept = (_, { accepts: set }) => set !== undefined && button("This is intended", async () => {
   const text = `This ends the warnings about ${set}. Retention may then forget its held snapshots, and with them the files that are gone.`;
   await showOutcome("Accepted", await ask("Accept the backup as it is?", h("p", {}, text), "Accept", () => act("accept", { set })));
@@ -99,6 +102,8 @@ const REMEDIES = [
   ["replicas_suspect replicas_unproved audit_failed", audit],
   ["drill_old drill_unfinished", drill],
   ["drill_failed", heal, drill],
+  ["rehearsal_failed", audit, heal, rehearse],
+  ["rehearsal_old rehearsal_unfinished", rehearse],
   ["holder_silent holder_store_failed recovery_needs_machine holder_leaving holder_avoided friend_missed grant_full strangers_only node_leaving version_incompatible", friends],
   ["store_full disk_full messages_stuck port_unmapped", settings],
   ["key_asked", vetoButton],

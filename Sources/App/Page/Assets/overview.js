@@ -8,7 +8,7 @@ import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, destinationState, friendName } from "./format.js";
 import { icon } from "./icons.js";
 import { changePassword, signInForm } from "./login.js";
-import { showPhrase } from "./phrase.js";
+import { recoveryCard, showPhrase } from "./phrase.js";
 import { loadSettings } from "./saving.js";
 import { access, later, live, overview } from "./state.js";
 
@@ -120,5 +120,5 @@ function whatIf() {
 /** @type {LoadingView} */
 export async function overviewView() {
   isSilent = access.isSignedIn && (await loadSettings().catch(() => null))?.channels.length === 0;
-  return [live(() => [summary(), workCard(), figures(), ownStores(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
+  return [live(() => [summary(), workCard(), figures(), ownStores(), recoveryCard(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
 }

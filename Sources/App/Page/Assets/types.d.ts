@@ -36,7 +36,13 @@ interface OwnerState {
   holders: { node: string; name?: string; lastSeen: number; sealedBytes: number; runs?: { version: string; isCompatible: boolean };
     destination?: Destination }[];
   isUnchecked?: boolean; recoverability?: { items: Safety[]; site: string }; stores?: OwnStore[]; isAlone?: boolean;
+  rehearsals?: Rehearsal[]; phraseCheckedAt?: number;
 }
+interface Rehearsal {
+  destination: string; state: "untried" | "passed" | "expired" | "failed" | "unfinished"; passedAt?: number; form?: string; isRunning: boolean;
+}
+interface SheetLine { text: string; blank?: string }
+interface BlankSheet { host: string; sets: string[]; places: SheetLine[]; contacts: SheetLine[]; steps: string[]; commands: string }
 interface Destination { state: string; cause?: string; since?: number }
 interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;

@@ -15,6 +15,9 @@ package protocol Administration: Sendable {
     /// The retention policy of a set as it is, and as the change would make it. Nothing is saved.
     func retention(of set: String, after change: SettingsChange) async throws -> (old: KeepRule, new: KeepRule)
     func phrase() async throws -> PhraseReport
+    func sheet(for owner: OwnerStatus) async throws -> BlankSheet
+    /// The words of a phrase as a user has typed it.
+    func words(in text: String) -> [String]
     func folder(at path: String) async throws -> FolderReport
     /// The real paths of the configuration file and the node's own folders.
     func ownPlaces() async throws -> [SystemPath]

@@ -4,7 +4,7 @@ import QuloudServices
 extension RehearsalStatus {
     func finding(_ time: TimeText) -> Finding? {
         let source = SafeText.line(Self.title(of: destination))
-        let cause = "\(time.words(problemAt)): \(SafeText.line(problem ?? ""))"
+        let cause = "\(time.ago(problemAt ?? 0)): \(SafeText.line(problem ?? ""))"
         switch state {
         case .untried, .passed: return nil
         case .failed:
@@ -20,7 +20,7 @@ extension RehearsalStatus {
         case .expired:
             return Finding(
                 .note, .rehearsalOld, of: destination,
-                "a recovery from \(source) was last rehearsed \(time.words(passedAt))",
+                "a recovery from \(source) was last rehearsed \(time.ago(passedAt ?? 0))",
                 hint: "run \(Self.command(for: destination))")
         }
     }

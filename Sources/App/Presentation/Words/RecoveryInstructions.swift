@@ -21,7 +21,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
         var command: String?
     }
 
-    private let route: Route
+    private(set) var route: Route
     private let stores: [StoreSite]
     private let withStrangers: Bool
     private let needsRoot: Bool
@@ -36,6 +36,13 @@ package struct RecoveryInstructions: Sendable, Equatable {
         self.withStrangers = withStrangers
         self.stores = stores
         (self.route, self.needsRoot, self.isService, self.program) = (route, needsRoot, isService, program)
+    }
+
+    /// For a sheet that anybody may see. A link admits its bearer to a network.
+    var withoutLink: RecoveryInstructions {
+        var open = self
+        if case .stranger = route { open.route = .stranger(link: "LINK") }
+        return open
     }
 
     private var steps: [Step] {

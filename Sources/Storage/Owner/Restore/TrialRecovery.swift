@@ -75,6 +75,7 @@ package struct TrialRecovery: Sendable {
             }
         }
         try await reading("the custody log") { try await LearnCustody(context, learner).run() }
+        try await reading("the files that the settings name") { _ = try await FileKeeper(context).saved() }
         try await requireCountedChunks()
         var result = Result(
             head: recovered.headSequence, snapshots: recovered.snapshots.count,

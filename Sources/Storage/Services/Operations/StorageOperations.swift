@@ -22,6 +22,7 @@ package enum StorageOperations {
         RewriteRequest.self,
         // Keys
         VaultsRequest.self, CreateVaultRequest.self, RotateRequest.self, ConversionRequest.self,
+        PhraseCheckRequest.self,
         // Members
         InviteRequest.self, AwaitGuestRequest.self, FriendsRequest.self, RemoveFriendRequest.self,
         RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,

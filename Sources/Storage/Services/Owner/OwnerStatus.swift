@@ -112,7 +112,7 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var failedChecks: [FailedCheck]?
     /// The rehearsals of a recovery from each own store, and from the holders; nil before the first backup.
     package var rehearsals: [RehearsalStatus]?
-    /// When the current recovery phrase was last typed in for a rehearsal; nil if it never was.
+    /// When the current recovery phrase was last checked against its paper copy; nil if it never was.
     package var phraseCheckedAt: Int64?
     /// The results of database drills; nil if there has been none.
     package var databases: Databases?

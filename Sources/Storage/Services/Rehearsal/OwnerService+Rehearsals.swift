@@ -169,6 +169,8 @@ extension OwnerService {
 }
 
 extension Error {
-    /// The broker and the clock have findings of their own, which end when the cause does.
-    fileprivate var hasOwnFinding: Bool { (self as? FabricError)?.isOfBroker == true || self is ClockIsOff }
+    /// The broker, the clock and a second history have findings of their own, which end when the cause does.
+    fileprivate var hasOwnFinding: Bool {
+        (self as? FabricError)?.isOfBroker == true || self is ClockIsOff || self is HistoryError
+    }
 }

@@ -26,15 +26,14 @@ struct RehearsalCommand: Command {
     }
 
     func run(_ session: Session) async throws {
-        var request = request
         if let words {
             let typed = try await BlockingPool(label: "quloud.words", width: 1).run {
                 try WordsInput.read(words, session)
             }
-            try request.check(phrase: typed)
+            _ = try await session.perform(PhraseCheckRequest(typed))
+            session.output.note("the recovery phrase is correct")
         }
         let reports = try await session.perform(request)
-        if words != nil { session.output.note("the recovery phrase is correct") }
         for report in reports { try session.conclude(report, text: report.text, nil) }
         try session.conclude(reports.shortfall(areNamed: !request.destinations.isEmpty))
     }

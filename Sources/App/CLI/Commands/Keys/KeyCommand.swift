@@ -14,6 +14,7 @@ enum KeyCommand {
         ],
         help: """
             Usage: quloud key show [--qr] [--paper FILE]
+                   quloud key sheet [--paper FILE]
                    quloud key split --need N --of N [--paper FILE]
                    quloud key join [--to FILE] [FILE...]
                    quloud key passphrase [--new-file FILE] [--remove]
@@ -22,6 +23,8 @@ enum KeyCommand {
                    quloud key rotate --root
 
             show        show this node's 24-word recovery phrase on the terminal, after a confirmation
+            sheet       print a recovery sheet: where the backups are, whom to ask, the steps of a recovery,
+                        and room to write the phrase. It contains no secret
             split       split the phrase into recovery shares for different people. Any --need of them
                         rebuild the phrase; fewer reveal nothing
             join        rebuild the phrase from recovery shares, typed in or read from one FILE each
@@ -35,7 +38,8 @@ enum KeyCommand {
             Options:
               --qr                show: also show the phrase as a QR code
               --paper FILE        show, split: write printable pages with the phrase or shares, a QR code and
-                                  recovery instructions. FILE is as secret as the phrase
+                                  recovery instructions. FILE is as secret as the phrase.
+                                  sheet: write it as an HTML page, or as text if FILE ends in .txt
               --need N            split: number of shares needed to rebuild the phrase, at least 2
               --of N              split: total number of shares, at most 15
               --to FILE           join: write the phrase to FILE. Use it with `quloud recover --words-file`
@@ -56,12 +60,13 @@ enum KeyCommand {
     ) { arguments throws(UsageError) in
         let action = try arguments.next("ACTION")
         let homes = [
-            "reseal": ["rotate"], "root": ["rotate"], "qr": ["show"], "paper": ["show", "split"],
+            "reseal": ["rotate"], "root": ["rotate"], "qr": ["show"], "paper": ["show", "sheet", "split"],
             "remove": ["passphrase"], "new-file": ["passphrase"], "need": ["split"], "of": ["split"], "to": ["join"],
         ]
         try arguments.require(homes, for: action)
         switch action {
         case "show": return KeyShowCommand(showsCode: arguments.flag("qr"), paper: arguments.values("paper").first)
+        case "sheet": return KeySheetCommand(paper: arguments.values("paper").first)
         case "split":
             let numbers = ["need", "of"].compactMap { arguments.value($0).flatMap { Int($0) } }
             guard numbers.count == 2, 2...KeyParts.totalMax ~= numbers[1], 2...numbers[1] ~= numbers[0] else {

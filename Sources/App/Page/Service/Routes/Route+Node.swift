@@ -40,6 +40,13 @@ extension Route {
                 return ("tested \(HumanText.count(files, "file"))", failed.isEmpty ? nil : loss)
             }
         },
+        .post("rehearse") { call in
+            struct Body: Decodable { let destinations: [String]? }
+            let named = try call.body(Body.self).destinations ?? []
+            return try call.begin("Recovery rehearsal", RehearsalRequest(destinations: named)) { reports in
+                (reports.map(\.text).joined(separator: "; "), reports.shortfall(areNamed: !named.isEmpty))
+            }
+        },
         .post("pause") { call in
             struct Body: Decodable { let seconds: Double }
             return try await call.report(PauseRequest(for: Duration(reported: try call.body(Body.self).seconds)))
@@ -55,6 +62,19 @@ extension Route {
         },
         .post("password", .session, SignIn.setPassword),
         .post("phrase", .password) { .json(try await $0.administration.phrase()) },
+        .get("sheet", .session) { call in
+            guard let owner = try await call.perform(StatusRequest()).owner else {
+                throw Failure(.notFound, "this node has no backups of its own, or cannot open them")
+            }
+            return .json(try await call.administration.sheet(for: owner))
+        },
+        .post("phrase/verify", .session) { call in
+            struct Body: Decodable { let phrase: String }
+            let words = try call.administration.words(in: try call.body(Body.self).phrase)
+            _ = try await call.perform(PhraseCheckRequest(words))
+            try await call.service.access.login.setPhraseUnchecked(false)
+            return .empty
+        },
         .post("phrase/checked", .session) { call in
             try await call.service.access.login.setPhraseUnchecked(false)
             return .empty

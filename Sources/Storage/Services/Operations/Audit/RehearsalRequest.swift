@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudCrypto
 import QuloudOwner
 
 /// `quloud drill --recovery`: whether a new machine could recover from each destination. It changes nothing there.
@@ -12,21 +11,9 @@ package struct RehearsalRequest: Operation {
     package var destinations: [String]
     /// nil chooses by size.
     package var form: RehearsalForm?
-    /// The public key of the phrase that the user has typed. The phrase itself stays with the caller.
-    private var phraseKey: String?
 
     package init(destinations: [String] = [], form: RehearsalForm? = nil) {
         (self.destinations, self.form) = (destinations, form)
-    }
-
-    /// Has the rehearsal begin with a check that these words are the node's recovery phrase.
-    package mutating func check(phrase words: [String]) throws(Failure) {
-        do {
-            phraseKey = try OwnerKeys(root: RecoveryWords.decode(words)).headKey.description
-        } catch {
-            throw Failure(
-                .wrongKey, "invalid recovery phrase: \(error)", hint: "check each word against your paper copy")
-        }
     }
 
     package func check(in node: NodeServices) async throws { _ = try await chosen(node.owner()) }
@@ -34,30 +21,17 @@ package struct RehearsalRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [RehearsalReport] {
         let owner = try node.owner()
         let targets = try await chosen(owner)
-        if phraseKey != nil {
-            var record = RehearsalRecord()
-            record.pass = .init(at: owner.context.time.now, form: .full, owner: owner.context.keys.headKey)
-            try await owner.context.keep(record, of: RehearsalRecord.phraseSubject)
-        }
         var reports: [RehearsalReport] = []
         for target in targets {
             let text = "rehearsing a recovery from \(RehearsalStatus.title(of: target.name))"
             emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
-            var report = try await owner.rehearse(target, form: form, observer: OperationEvent.observer(emit))
-            report.isPhraseChecked = phraseKey != nil
-            reports.append(report)
+            reports.append(try await owner.rehearse(target, form: form, observer: OperationEvent.observer(emit)))
         }
         return reports
     }
 
     private func chosen(_ owner: OwnerService) async throws -> [RehearsalTarget] {
         try owner.requireRight()
-        if let phraseKey, phraseKey != owner.context.keys.headKey.description {
-            throw Failure(
-                .wrongKey, "this is not the recovery phrase of this node's backups",
-                hint: "it is an earlier phrase, or another node's; run `quloud key show` and write down the current one"
-            )
-        }
         let all = try await owner.rehearsalTargets()
         guard !all.isEmpty else { throw SnapshotChoice.noSnapshots }
         if let unknown = destinations.first(where: { name in !all.contains { $0.name == name } }) {
@@ -90,8 +64,6 @@ package struct RehearsalReport: Codable, Sendable, Equatable {
     package var files = 0
     package var bytes: Int64 = 0
     package var seconds: Double
-    /// The user has typed the recovery phrase, and it is the right one.
-    package var isPhraseChecked = false
 
     package init(destination: String, form: RehearsalForm, seconds: Double) {
         (self.destination, self.form, self.seconds) = (destination, form, seconds)
