@@ -133,9 +133,10 @@ package final class DiskMedium: StoreMedium {
     /// Takes back `create`, unless the store has been used since.
     package func undoCreation() async {
         try? await access.threads.run { [place, folder] in
-            guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY),
-                !FileAccess.exists(folder + "/heads")
-            else { return }
+            guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY) else { return }
+            // The trial of a new store leaves that folder empty.
+            let heads = try? FileDescriptor.open(Array("\(folder)/heads".utf8), O_RDONLY | O_DIRECTORY).names()
+            guard heads?.isEmpty ?? !FileAccess.exists(folder + "/heads") else { return }
             try? parent.removeTree(Array(Self.folderName.utf8))
         }
     }

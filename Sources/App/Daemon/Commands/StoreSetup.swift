@@ -133,6 +133,8 @@ package struct StoreSetup: Sendable {
         let (_, warnings) = try await check.requireSpace(in: medium)
         let key = try await ask(.check(id: id.description, keyFile: nil))
         try await check.explained { try await medium.create(id, keyFile: key.keyFile) }
+        // The running node may open it at any moment, so nothing more is written.
+        try await check.tryRecovery(from: id, keyFile: nil)
         var prepared = Prepared(store: store, warnings: warnings, sealedBytes: key.sealedBytes)
         prepared.store.id = key.id
         prepared.warnings.append("store \(store.name) had been deleted, and starts again empty")
@@ -162,6 +164,7 @@ package struct StoreSetup: Sendable {
         guard !store.isReadOnly, !configuration.owner.readOnly else { return prepared }
         if let disk = content.medium as? DiskMedium { try await FolderOwnership.take(disk.folder) }
         prepared.warnings = try await check.examine(content.medium)
+        try await check.tryRecovery(from: id, keyFile: nil)
         return prepared
     }
 
@@ -180,6 +183,7 @@ package struct StoreSetup: Sendable {
         do {
             try await check.explained { try await medium.create(id, keyFile: key.keyFile) }
             if let disk { try await StoreCheck.onDisk(store.place) { try requireOwnAccess(to: disk.folder) } }
+            try await check.tryRecovery(from: id, keyFile: key.keyFile)
         } catch {
             await prepared.undo()
             throw error

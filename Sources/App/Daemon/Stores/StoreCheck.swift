@@ -82,6 +82,17 @@ package struct StoreCheck: Sendable {
         return traits.warnings.map { "\(store.place): \($0)" }
     }
 
+    /// - Parameter keyFile: of a store that was just made; nil for one that was there, which is only read.
+    func tryRecovery(from id: NodeID, keyFile: [UInt8]?) async throws {
+        let medium = try store.site.medium(credentials: choice.credentials)
+        defer { medium.close() }
+        let trial = StoreTrial(on: medium, at: store.site)
+        try await explained {
+            try await trial.read(id, keyFile: keyFile)
+            if keyFile != nil, !store.site.isBucket { try await trial.write(SystemEntropy()) }
+        }
+    }
+
     func explained<Value>(_ work: () async throws -> Value) async throws -> Value {
         do { return try await work() } catch { throw Failure(ofStore: error) }
     }
