@@ -53,6 +53,7 @@ import poor_paths
 import programs
 import questions
 import quotas
+import rehearsals
 import rejoining
 import restore_helper
 import rooms
@@ -97,7 +98,7 @@ STORIES = {
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
     "disk-damaged": damaged_disk.story, "saved-files": saved_files.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
-    "hardening": hardening.story, "break-in": break_in.story,
+    "rehearsals": rehearsals.story, "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
 ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.beside_restic}
@@ -108,7 +109,7 @@ SHORT_FORM = [
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "undo", "one-port", "broker-crash",
-    "all-sources", "hardening", "break-in", "full-stores", "rejoin-wizard",
+    "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "rejoin-wizard",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

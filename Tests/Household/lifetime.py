@@ -227,6 +227,16 @@ def the_machine_is_recovered_from_the_friends_alone(home):
     home.take_up_bucket()
 
 
+def every_destination_passes_a_rehearsal(home):
+    """The full form only of the disk: the recoveries around this event do the same with the others."""
+    home.await_green()
+    reports = home.nas.json("quloud drill --recovery --light") + home.nas.json("quloud drill --recovery usb --full")
+    outcomes = [(report["destination"], report["outcome"]) for report in reports]
+    expect(sorted(outcomes) == [(name, "passed") for name in ("@holders", "cloud", "usb", "usb")], f"all pass: {reports}")
+    expect(reports[-1]["chunks"] > CHUNKS, "the full form has looked for every chunk")
+    expect("not rehearsed" not in home.nas.sudo("quloud status").text, "status follows what was observed")
+
+
 # The years
 
 def ada_forgets_her_receipts(home):
@@ -325,6 +335,7 @@ EVENTS = [
     ada_joins_three_friends,
     videos_are_erasure_coded,
     the_last_nights_pass,
+    every_destination_passes_a_rehearsal,
     the_machine_is_recovered_from_the_friends_alone,
     the_disk_is_taken_up_without_a_second_copy,
     ada_forgets_her_receipts,

@@ -320,18 +320,13 @@ def full_disk(internet):
         expect(nas.path("/srv/again/srv/second").read_bytes() == nas.path("/srv/second-moved").read_bytes(),
                "a file that only the old disk had comes back")
 
-    def a_recovery_can_be_rehearsed_beside_the_node():
+    def the_larger_disk_passes_a_rehearsal():
         nas.sudo("quloud backup documents")
-        *steps, _ = manual.commands("docs/recovery.md", "Rehearse a recovery")[1:]
-        nas.path("/srv/drill").mkdir()
-        for line in steps:
-            line = line.replace("sudo ", "").replace("/mnt/usb", "/mnt/big").replace("recover ", "recover --words-file - ")
-            nas.sudo(f"env --chdir=/srv/drill {line}", given=" ".join(nas.words))
-        expect(readme.has_files_of(nas, nas, "/srv/drill/restored"), "the files come back")
+        nas.sudo("quloud drill --recovery big").says("passed the full rehearsal")
 
     yield a_full_disk_says_so_and_a_prune_frees_it
     yield a_larger_disk_takes_over_with_every_snapshot
-    yield a_recovery_can_be_rehearsed_beside_the_node
+    yield the_larger_disk_passes_a_rehearsal
 
 
 def friends(internet):
