@@ -7,9 +7,11 @@ import Testing
     private let time = ManualTime()
 
     /// Starts a call that blocks until it is ended.
-    private func block(_ watchdog: DiskWatchdog) async throws -> (DiskWatchdog.Call<Int>, Task<Int, any Error>) {
+    private func block(_ watchdog: DiskWatchdog, _ access: DiskWatchdog.Access = .read) async throws -> (
+        DiskWatchdog.Call<Int>, Task<Int, any Error>
+    ) {
         let started = Promise<DiskWatchdog.Call<Int>>()
-        let caller = Task<Int, any Error> { try await watchdog.run { started.fulfil(.success($0)) } }
+        let caller = Task<Int, any Error> { try await watchdog.run(access) { started.fulfil(.success($0)) } }
         return (try await started.value(), caller)
     }
 
@@ -30,7 +32,7 @@ import Testing
         for _ in 0..<3 {
             await pass(seconds: 59)
             #expect(watchdog.delay.value?.cause == .busy)
-            watchdog.noteProgress()
+            watchdog.noteProgress(of: .read)
             #expect(watchdog.delay.value == nil)
         }
         call.end(.success(7))
@@ -52,6 +54,35 @@ import Testing
         call.end(.success(7))
         #expect(watchdog.delay.value == nil)
         #expect(try await watchdog.run { $0.end(.success(3)) } == 3)
+    }
+
+    @Test func readsDoNotPutOffTheDeadlineOfABlockedWrite() async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        watchdog.use { [time] in .init(reads: UInt64(time.uptime.components.seconds), writes: 5) }
+        let (call, caller) = try await block(watchdog, .write)
+        for _ in 0..<6 {
+            await pass(seconds: 10)
+            watchdog.noteProgress(of: .read)
+            try #require(watchdog.delay.value?.cause == .busy)
+        }
+        await tick()
+        let error = await #expect(throws: BlobStoreError.self) { try await caller.value }
+        #expect(error?.cause == .unresponsive)
+        call.end(.success(7))
+    }
+
+    @Test(arguments: [DiskWatchdog.Access.read, .write])
+    func aDeviceThatCompletesSuchRequestsIsNotBusy(access: DiskWatchdog.Access) async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        watchdog.use { [time] in
+            let count = UInt64(time.uptime.components.seconds)
+            return access == .read ? .init(reads: count, writes: 0) : .init(reads: 0, writes: count)
+        }
+        let (call, caller) = try await block(watchdog, access)
+        await pass(seconds: 70)
+        #expect(watchdog.delay.value == nil)
+        call.end(.success(7))
+        #expect(try await caller.value == 7)
     }
 
     @Test func aCancelledCallerLeavesOnceTheDiskIsBusy() async throws {

@@ -36,7 +36,7 @@ struct BlobLayout: Sendable {
     static func read(_ path: SystemPath, expecting expected: StoreID, watchdog: DiskWatchdog?) throws -> BlobLayout {
         let root = try find(path, expected)
         func directory(_ name: [UInt8]) throws(Errno) -> FileDescriptor {
-            watchdog?.noteProgress()
+            watchdog?.noteProgress(of: .read)
             do { return try root.open(name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW) } catch
                 where error.code == ENOENT || error.code == ENOTDIR
             {
@@ -82,12 +82,12 @@ struct BlobLayout: Sendable {
         var directories: [FileDescriptor] = []
         for name in names {
             directories.append(try directory(name, in: root, &changed))
-            watchdog?.noteProgress()
+            watchdog?.noteProgress(of: .write)
         }
         // A name that an earlier process gave and could not make durable is seen from now on, and may be vouched for.
         for directory in directories {
             try directory.sync()
-            watchdog?.noteProgress()
+            watchdog?.noteProgress(of: .write)
         }
         if changed { try root.sync() }
         guard let id = known ?? BlobMarker.draw() else { throw Errno(EIO, "generate the store id") }

@@ -56,14 +56,14 @@ package enum BlockDisk {
     }
 
     /// The reads and writes that a device such as "/dev/sda1" has completed.
-    static func completedRequests(of source: String) -> UInt64? {
+    static func completedRequests(of source: String) -> DiskWatchdog.Requests? {
         guard source.hasPrefix("/dev/"), let name = (resolved(source) ?? source).split(separator: "/").last,
             let text = try? AtomicFile.read(Array("/sys/class/block/\(name)/stat".utf8), sizeMax: 1 << 16)
         else { return nil }
         let fields = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isWhitespace).compactMap {
             UInt64($0)
         }
-        return fields.count > 4 ? fields[0] &+ fields[4] : nil
+        return fields.count > 4 ? DiskWatchdog.Requests(reads: fields[0], writes: fields[4]) : nil
     }
 
     static func mount(holding folder: String) -> MountTable.Mount? {

@@ -7,17 +7,28 @@ import Synchronization
 struct DiskThreads: Sendable {
     private let pool: BlockingPool
     let watchdog: DiskWatchdog?
+    private var access = DiskWatchdog.Access.read
 
     init(_ label: String, width: Int, watchdog: DiskWatchdog?, runner: BlockingPool.Runner? = nil) {
         pool = BlockingPool(label: label, width: width, runner: runner)
         self.watchdog = watchdog
     }
 
+    /// The same threads, for calls that change the disk.
+    var forWrites: DiskThreads {
+        var threads = self
+        threads.access = .write
+        return threads
+    }
+
+    /// Tells the watchdog that a long call is advancing.
+    func noteProgress() { watchdog?.noteProgress(of: access) }
+
     func run<Value: Sendable>(
         _ body: @escaping @Sendable () throws(BlobStoreError) -> Value
     ) async throws(BlobStoreError) -> Value {
         guard let watchdog else { return try await pool.run(body) }
-        return try await watchdog.run { (call: DiskWatchdog.Call<Value>) in
+        return try await watchdog.run(access) { (call: DiskWatchdog.Call<Value>) in
             pool.submit {
                 // A write that was reported as failed must not begin later.
                 guard call.isAwaited else {

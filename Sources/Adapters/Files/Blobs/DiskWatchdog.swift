@@ -8,7 +8,19 @@ import Synchronization
 /// a few seconds without any of that it is *busy*, as while it spins up: callers keep waiting, unless they are
 /// cancelled. At the deadline it is *unresponsive*. A blocked system call cannot be cancelled, so the callers get an
 /// error and leave the threads behind. No further call is made until all of those have returned.
+///
+/// While the oldest call is a write, only writes count as progress: a frozen file system goes on reading.
 package final class DiskWatchdog: Sendable {
+    package enum Access: Sendable { case read, write }
+
+    /// How many requests a device has completed.
+    package struct Requests: Sendable, Equatable {
+        let reads: UInt64
+        let writes: UInt64
+
+        package init(reads: UInt64, writes: UInt64) { (self.reads, self.writes) = (reads, writes) }
+    }
+
     /// A call that has been started. It must be ended exactly once, also if it is no longer awaited.
     package struct Call<Value: Sendable>: Sendable {
         fileprivate let id: Int
@@ -31,16 +43,18 @@ package final class DiskWatchdog: Sendable {
         var lastID = 0
         /// The oldest first.
         var running: [Int] = []
+        var writing: Set<Int> = []
         var callers: [Int: Caller] = [:]
         /// Time is counted in ticks, so that a suspended machine does not wake up to an expired deadline.
         var sinceCallAdvanced = Duration.zero
         var sinceDiskAdvanced = Duration.zero
         var isTicking = false
-        var device: String?
-        var completedRequests: UInt64?
+        var device: (@Sendable () -> Requests?)?
+        var completedRequests: Requests?
         var files: [Int32: OpenFile] = [:]
 
         var isUnresponsive: Bool { sinceDiskAdvanced >= MediumDeadline.unresponsive }
+        var awaitsWrite: Bool { running.first.map(writing.contains) ?? false }
     }
 
     private struct OpenFile { weak var file: FileDescriptor? }
@@ -59,14 +73,16 @@ package final class DiskWatchdog: Sendable {
     package init(_ place: String, time: any TimeSource) { (self.place, self.time) = (place, time) }
 
     /// - Parameter start: must not block.
-    package func run<Value: Sendable>(_ start: (Call<Value>) -> Void) async throws(BlobStoreError) -> Value {
+    package func run<Value: Sendable>(_ access: Access = .read, _ start: (Call<Value>) -> Void)
+        async throws(BlobStoreError) -> Value
+    {
         let id = state.withLock { state in
             state.lastID += 1
             return state.lastID
         }
         let result: Result<Value, BlobStoreError> = await withTaskCancellationHandler {
             await withCheckedContinuation { caller in
-                guard admit(id, fail: { caller.resume(returning: .failure($0)) }) else {
+                guard admit(id, access, fail: { caller.resume(returning: .failure($0)) }) else {
                     return caller.resume(returning: .failure(unresponsive))
                 }
                 start(Call(id: id, watchdog: self, caller: caller))
@@ -78,12 +94,17 @@ package final class DiskWatchdog: Sendable {
     }
 
     /// Restarts the deadline. Polls must not call it: the kernel may answer them from its cache.
-    package func noteProgress() {
-        state.withLock { if !$0.isUnresponsive { restart(&$0) } }
+    package func noteProgress(of access: Access) {
+        state.withLock { if !$0.isUnresponsive, access == .write || !$0.awaitsWrite { restart(&$0) } }
     }
 
     /// Names the block device whose completed requests count as progress.
-    func use(device: String?) { state.withLock { $0.device = device } }
+    func use(deviceNamed name: String?) {
+        use(device: name.map { name in { @Sendable in BlockDisk.completedRequests(of: name) } })
+    }
+
+    /// - Parameter device: may block.
+    package func use(device: (@Sendable () -> Requests?)?) { state.withLock { $0.device = device } }
 
     /// A child process closes all files that it inherits, and that waits for the disk. So while a tracked file is
     /// stuck, hooks wait, and at the deadline it is disconnected.
@@ -99,10 +120,11 @@ package final class DiskWatchdog: Sendable {
         return BlobStoreError(.absent, "\(place) has not responded for over \(seconds) s", cause: .unresponsive)
     }
 
-    private func admit(_ id: Int, fail: @escaping @Sendable (BlobStoreError) -> Void) -> Bool {
+    private func admit(_ id: Int, _ access: Access, fail: @escaping @Sendable (BlobStoreError) -> Void) -> Bool {
         state.withLock { state in
             guard !state.isUnresponsive else { return false }
             state.running.append(id)
+            if access == .write { state.writing.insert(id) }
             state.callers[id] = Caller(isCancelled: Task.isCancelled, fail: fail)
             if !state.isTicking { Task { await keepTime() } }
             state.isTicking = true
@@ -113,6 +135,7 @@ package final class DiskWatchdog: Sendable {
     /// Returns whether the caller is still waiting.
     private func end(_ id: Int) -> Bool {
         state.withLock { state in
+            state.writing.remove(id)
             let wasOldest = state.running.first == id
             state.running.removeAll { $0 == id }
             if state.isUnresponsive ? state.running.isEmpty : wasOldest { restart(&state) }
@@ -142,12 +165,12 @@ package final class DiskWatchdog: Sendable {
         state.withLock { $0.sinceDiskAdvanced > .zero && $0.files.values.contains { $0.file != nil } }
     }
 
-    private func completedRequests() async -> UInt64? {
+    private func completedRequests() async -> Requests? {
         guard let device = state.withLock({ $0.running.isEmpty ? nil : $0.device }) else { return nil }
-        return await Self.statistics.run { BlockDisk.completedRequests(of: device) }
+        return await Self.statistics.run { device() }
     }
 
-    private func advanceTime(completedRequests: UInt64?) -> Bool {
+    private func advanceTime(completedRequests: Requests?) -> Bool {
         let (goesOn, files) = state.withLock { state -> (Bool, [FileDescriptor]) in
             if !state.running.isEmpty { count(&state, completedRequests: completedRequests) }
             releaseCallers(&state)
@@ -163,8 +186,10 @@ package final class DiskWatchdog: Sendable {
         return goesOn
     }
 
-    private func count(_ state: inout State, completedRequests: UInt64?) {
-        let hasMoved = completedRequests != nil && completedRequests != state.completedRequests
+    private func count(_ state: inout State, completedRequests: Requests?) {
+        let hasWritten = completedRequests?.writes != state.completedRequests?.writes
+        let hasRead = completedRequests?.reads != state.completedRequests?.reads
+        let hasMoved = completedRequests != nil && (hasWritten || hasRead && !state.awaitsWrite)
         state.completedRequests = completedRequests
         state.sinceCallAdvanced += Self.tick
         let isAdvancing = hasMoved && state.sinceCallAdvanced < Self.callMax

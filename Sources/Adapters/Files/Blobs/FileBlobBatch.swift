@@ -37,7 +37,7 @@ final class FileBlobBatch: BlobBatch {
                 let file = try self.open()
                 try self.store.calls.write(file, bytes, offset)
                 try self.store.staging.close(file)
-                self.store.staging.watchdog?.noteProgress()
+                self.store.staging.noteProgress()
             } catch {
                 throw self.store.failure(error, "write a blob")
             }

@@ -24,8 +24,8 @@ package final class FileBlobStore: BlobStore {
         _ runner: BlockingPool.Runner?, _ closing: DiskThreads? = nil
     ) {
         let watchdog = closing?.watchdog
-        staging = DiskThreads("quloud.blobs.stage", width: 4, watchdog: watchdog, runner: runner)
-        writing = DiskThreads("quloud.blobs.write", width: 8, watchdog: watchdog, runner: runner)
+        staging = DiskThreads("quloud.blobs.stage", width: 4, watchdog: watchdog, runner: runner).forWrites
+        writing = DiskThreads("quloud.blobs.write", width: 8, watchdog: watchdog, runner: runner).forWrites
         reading = DiskThreads("quloud.blobs.read", width: 4, watchdog: watchdog, runner: runner)
         id = layout.id
         directories = DiskResource(layout, closingOn: closing ?? writing)
@@ -179,7 +179,7 @@ package final class FileBlobStore: BlobStore {
             for path in paths {
                 do throws(Errno) {
                     try self.layout.shards[path.shard].unlink(path.name)
-                    self.writing.watchdog?.noteProgress()
+                    self.writing.noteProgress()
                 } catch  where error.code == ENOENT {
                     try self.requirePresent(self.layout.shards[path.shard])
                 } catch {
@@ -227,7 +227,7 @@ package final class FileBlobStore: BlobStore {
                     let names = try self.layout.shards[shard].names().compactMap { Self.key($0, in: shard) }
                     let wanted = name.map { name in names.filter { $0 > name } } ?? names
                     found += wanted.sorted().prefix(limit - found.count)
-                    self.reading.watchdog?.noteProgress()
+                    self.reading.noteProgress()
                 } catch {
                     throw self.failure(error, "list packs")
                 }

@@ -76,7 +76,7 @@ package final class DiskMedium: StoreMedium {
             guard first == found else { return nil }
             packs.use(found)
             access.realFolder.set(BlockDisk.resolved("\(place)/\(Self.folderName)"))
-            access.watchdog.use(device: found.device)
+            access.watchdog.use(deviceNamed: found.device)
             return found.node
         }
     }
@@ -119,7 +119,7 @@ package final class DiskMedium: StoreMedium {
     }
 
     package func create(_ id: NodeID, keyFile: [UInt8]) async throws(BlobStoreError) {
-        try await run("create a store in") { [place, folder] () throws(Errno) in
+        try await run("create a store in", .write) { [place, folder] () throws(Errno) in
             let parent = try FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY)
             try Self.make(Self.folderName, in: parent)
             let root = try FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
@@ -132,7 +132,7 @@ package final class DiskMedium: StoreMedium {
 
     /// Takes back `create`, unless the store has been used since.
     package func undoCreation() async {
-        try? await access.threads.run { [place, folder] in
+        try? await access.threads.forWrites.run { [place, folder] in
             guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY) else { return }
             // The trial of a new store leaves that folder empty.
             let heads = try? FileDescriptor.open(Array("\(folder)/heads".utf8), O_RDONLY | O_DIRECTORY).names()
@@ -155,7 +155,7 @@ package final class DiskMedium: StoreMedium {
     }
 
     package func write(_ bytes: [UInt8], as name: String) async throws(BlobStoreError) {
-        try await inStore("write \(name) in") { (folder) throws(Errno) in
+        try await inStore("write \(name) in", .write) { (folder) throws(Errno) in
             if let slash = name.firstIndex(of: "/") {
                 try Self.make(String(name[..<slash]), in: .open(Array(folder.utf8), O_RDONLY | O_DIRECTORY))
             }
@@ -164,7 +164,7 @@ package final class DiskMedium: StoreMedium {
     }
 
     package func remove(_ name: String) async throws(BlobStoreError) {
-        try await inStore("remove \(name) in") { (folder) throws(Errno) in
+        try await inStore("remove \(name) in", .write) { (folder) throws(Errno) in
             _ = try AtomicFile.remove(Array("\(folder)/\(name)".utf8))
         }
     }
@@ -186,10 +186,10 @@ package final class DiskMedium: StoreMedium {
 
     /// Looks before and after, so that another disk in the same place is not taken for this one.
     private func inStore<Value: Sendable>(
-        _ verb: String, _ body: @escaping @Sendable (String) throws(Errno) -> Value
+        _ verb: String, _ kind: DiskWatchdog.Access = .read, _ body: @escaping @Sendable (String) throws(Errno) -> Value
     ) async throws(BlobStoreError) -> Value {
         let known = layout.withLock { $0 }
-        let value: Value? = try await run(verb) { [self] () throws(Errno) in
+        let value: Value? = try await run(verb, kind) { [self] () throws(Errno) in
             guard !packs.isClosed, try isStill(known) else { return nil }
             let value = try body(folder)
             return try isStill(known) ? value : nil
@@ -199,9 +199,10 @@ package final class DiskMedium: StoreMedium {
     }
 
     private func run<Value: Sendable>(
-        _ verb: String, _ body: @escaping @Sendable () throws(Errno) -> Value
+        _ verb: String, _ kind: DiskWatchdog.Access = .read, _ body: @escaping @Sendable () throws(Errno) -> Value
     ) async throws(BlobStoreError) -> Value {
-        try await access.threads.run { [place] () throws(BlobStoreError) in
+        let threads = kind == .write ? access.threads.forWrites : access.threads
+        return try await threads.run { [place] () throws(BlobStoreError) in
             do throws(Errno) { return try body() } catch {
                 let kind: BlobStoreError.Kind = error.isFull ? .full : error.code == EFBIG ? .tooLarge : .failed
                 let reason =

@@ -17,8 +17,8 @@ extension FileBlobStore {
             return threads
         }
         let id = if let expected { expected } else { try await open(directory).id }
-        return try await threads.run { () throws(BlobStoreError) in
-            threads.watchdog?.use(device: BlockDisk.mount(holding: directory.text)?.source)
+        return try await threads.forWrites.run { () throws(BlobStoreError) in
+            threads.watchdog?.use(deviceNamed: BlockDisk.mount(holding: directory.text)?.source)
             return Result { try FileBlobStore(directory, expecting: id, completing: true, threads: threads) }
         }.get()
     }

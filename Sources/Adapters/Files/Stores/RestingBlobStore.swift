@@ -67,7 +67,7 @@ final class RestingBlobStore: BlobStore {
 
     private func store(toWrite: Bool = false) async throws(BlobStoreError) -> FileBlobStore {
         if let open = current(toWrite: toWrite) { return open }
-        return try await threads.run { [self] () throws(BlobStoreError) in
+        return try await (toWrite ? threads.forWrites : threads).run { [self] () throws(BlobStoreError) in
             if let open = current(toWrite: toWrite) { return open }
             let known = state.withLock { $0 }
             let absent = BlobStoreError(.absent, "the store is no longer in \(place)")

@@ -124,6 +124,8 @@ actor StoreSocket {
         let isInUse = opener.isDaemon && !medium.rest()
         let room = try await medium.room()
         context.stores.change(id) { ($0.freeBytes, $0.isInUse) = (room?.freeBytes, isInUse) }
+        // The kernel answers a look from its cache, even while another call is blocked.
+        if !site.isBucket, let delay = medium.delay.value { return apply(.busy(Failure(ofStore: delay))) }
         apply(.passedCheck(isChallenge: false))
     }
 
