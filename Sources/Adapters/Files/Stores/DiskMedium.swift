@@ -101,7 +101,7 @@ package final class DiskMedium: StoreMedium {
             return try await access.threads.run { [folder] in
                 guard faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) != 0 else { return nil }
                 switch errno {
-                case EROFS: return "\(folder) is mounted read-only"
+                case EROFS: return "\(folder) \(WriteObstacle.readOnlyMount)"
                 case EACCES, EPERM: return "the node's user may not write to \(folder)"
                 default: return "\(folder): \(Errno(errno, "access").message)"
                 }

@@ -32,11 +32,23 @@ extension Failure {
     }
 
     static func unwritable(_ store: OwnStore, because obstacle: String) -> Failure {
-        Failure(
-            .failed, "cannot write to store \(store.name): \(obstacle)",
-            hint:
-                "mount it read-write and outside /home, then run `\(store.addCommand)` to give it to the node's user; "
-                + "mount exFAT and NTFS with `-o uid=quloud`")
+        Failure(.failed, "cannot write to store \(store.name): \(obstacle)", hint: remedy(for: obstacle, of: store))
+    }
+
+    private static func remedy(for obstacle: String, of store: OwnStore) -> String {
+        guard obstacle.hasSuffix(WriteObstacle.readOnlyMount) else {
+            return "run `\(store.addCommand)` to give it to the node's user; mount exFAT and NTFS with `-o uid=quloud`"
+        }
+        let place = store.site.place
+        let remount =
+            "mount it read-write with `sudo mount -o remount,rw \"$(stat -c %m \(Wording.argument(place)))\"`; if the "
+            + "kernel made it read-only after an error (see `dmesg`), unmount it and run fsck instead"
+        // `ProtectHome` in the service's unit.
+        guard let home = ["/home", "/root", "/run/user"].first(where: { (place + "/").hasPrefix($0 + "/") }) else {
+            return remount
+        }
+        return "the service cannot write below \(home), so mount the disk elsewhere and run `stores add` again with "
+            + "the same name; outside the service, \(remount)"
     }
 
     static func emptied(_ store: OwnStore, hasOther: Bool = false) -> Failure {

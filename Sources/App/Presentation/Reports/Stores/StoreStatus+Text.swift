@@ -71,7 +71,7 @@ extension StoreStatus {
         case .opening: return "being opened; \(content)"
         case .unchecked: return "not looked at; \(content)"
         case .attached:
-            if problem != nil { return "\(isFull ? "FULL" : "NOT WRITABLE"); \(content)" }
+            if problem != nil { return "\(isFull ? "FULL" : "READ-ONLY"); \(content)" }
             if !isCurrent, !isReadOnly { return "catching up, \(HumanText.count(lackingChunks, "chunk")) to go" }
             guard bucket == nil else { return content }
             return
