@@ -58,6 +58,16 @@ import Testing
         }
     }
 
+    @Test func anObjectWhoseDownloadBreaksOffIsNotAnOutage() async throws {
+        try await withStore { server, store in
+            try await server.inject("GET /00/ 99 cut")
+            let error = await #expect(throws: BlobStoreError.self) { try await store.content(of: blob.name) }
+            #expect(error?.kind == .failed && error?.cause == .unreadable)
+            try await server.inject("GET / 99 cut")
+            await expectAbsent { try await store.content(of: blob.name) }
+        }
+    }
+
     @Test func throttlingBacksOffAndHonoursRetryAfter() async throws {
         try await withStore { server, store in
             try await server.inject("GET /00/ 99 429:SlowDown")
@@ -73,7 +83,7 @@ import Testing
     @Test func onlyNoSuchKeyInTheRightStoreMeansGone() async throws {
         try await withStore { server, store in
             for fault in transient.filter({ !$0.hasPrefix("50") }) + lasting + ["unframed"]
-            where fault != "403:InvalidObjectState" {
+            where fault != "403:InvalidObjectState" && fault != "cut" {
                 try await server.inject("GET /00/ 99 \(fault)")
                 await expectAbsent { try await store.content(of: blob.name) }
                 if lasting.contains(fault) { #expect(try await server.requests().count == 1, "\(fault)") }

@@ -5,7 +5,8 @@ import Synchronization
 /// Operations on the objects below one prefix. Each is idempotent, and is retried after a transient fault.
 ///
 /// A failure is `.absent`, which says nothing about any blob. The exceptions are an object that is too large, a write
-/// to a full bucket, and a range that gets a server error or is archived, which may be about that object alone.
+/// to a full bucket, and a range that gets a server error, breaks off or is archived, which may be about that object
+/// alone.
 package final class S3Client: Sendable {
     package let settings: S3Settings
     /// Requests at a time. Reads have as many again, so that a restore does not wait behind uploads.
@@ -150,7 +151,7 @@ package final class S3Client: Sendable {
             let pause = responsiveness.pause(
                 after: fault, attempt: attempt, start: start, retryAfter: retryAfter, explanation)
             guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
-                let isOfObject = (fault.isServerError || fault.isArchived) && request.headers["range"] != nil
+                let isOfObject = fault.mayBeOfObject && request.headers["range"] != nil
                 let kind: BlobStoreError.Kind = fault == .tooLarge ? .tooLarge : isOfObject ? .failed : .absent
                 throw BlobStoreError(
                     kind, "\(failed): \(explanation)", cause: fault.cause, isArchived: fault.isArchived)

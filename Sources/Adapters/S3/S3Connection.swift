@@ -80,6 +80,8 @@ final class S3Connection: Sendable {
                     contentRange: transfer.header("Content-Range"),
                     version: transfer.header("x-amz-version-id").flatMap { $0 == "null" ? nil : $0 }))
         case CURLE_WRITE_ERROR: return .failure(status == 200 && hasETag ? .tooLarge : .unconfirmed)
+        case CURLE_PARTIAL_FILE where [200, 206].contains(status) && hasETag && request.method == "GET":
+            return .failure(.cutShort)
         case CURLE_ABORTED_BY_CALLBACK: return .failure(.cancelled)
         case CURLE_OPERATION_TIMEDOUT: return .failure(.timedOut("the service does not respond"))
         default: return .failure(.transport(curl_easy_strerror(code).map { String(cString: $0) } ?? "libcurl failed"))

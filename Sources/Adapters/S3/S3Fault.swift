@@ -4,6 +4,8 @@ import QuloudCore
 enum S3Fault: Error, Sendable, Equatable {
     /// No complete response arrived.
     case transport(String)
+    /// The service began to send an object, and ended the response early, as MinIO does at a damaged block.
+    case cutShort
     /// A stage of connecting, or the transfer, made no progress in time.
     case timedOut(String)
     /// Only the code of an error is kept, because its message may repeat the access key.
@@ -28,7 +30,7 @@ enum S3Fault: Error, Sendable, Equatable {
 
     var isTransient: Bool {
         switch self {
-        case .transport, .timedOut, .unconfirmed: true
+        case .transport, .cutShort, .timedOut, .unconfirmed: true
         case .refused(let status, let code):
             [408, 429, 500, 502, 503, 504].contains(status) || Self.transientCodes.contains(code)
                 || Self.isThrottling(code)
@@ -44,6 +46,7 @@ enum S3Fault: Error, Sendable, Equatable {
         switch self {
         case .timedOut: return .unresponsive
         case .transport, .unconfirmed: return .unreachable
+        case .cutShort: return .unreadable
         case .tooLarge, .cancelled: return nil
         case .refused(let status, let code):
             let isOverloaded = [408, 429, 502, 503, 504].contains(status) || code == "SlowDown"
@@ -62,7 +65,8 @@ enum S3Fault: Error, Sendable, Equatable {
             && (response.status == 507 || hasFullCode || response.status == 403 && hasFullMessage)
     }
 
-    var isServerError: Bool { if case .refused(500...504, _) = self { true } else { false } }
+    /// Whether the service may work, and fail only for the object that was asked for.
+    var mayBeOfObject: Bool { if case .refused(500...504, _) = self { true } else { self == .cutShort || isArchived } }
 
     var isArchived: Bool { if case .refused(_, "InvalidObjectState"?) = self { true } else { false } }
 
@@ -70,7 +74,7 @@ enum S3Fault: Error, Sendable, Equatable {
     var mayBeOfProxy: Bool {
         switch self {
         case .transport, .timedOut, .unconfirmed, .refused(_, nil): true
-        case .refused, .tooLarge, .cancelled: false
+        case .refused, .cutShort, .tooLarge, .cancelled: false
         }
     }
 
@@ -97,6 +101,7 @@ enum S3Fault: Error, Sendable, Equatable {
         case .refused(let status, let code):
             "HTTP \(status)\(code.map { " " + $0 } ?? "")\(message.map { " (\"\($0)\")" } ?? ""); "
                 + Self.remedy(status, code ?? "", terms)
+        case .cutShort: "the download keeps breaking off; the object may be damaged, or the connection unstable"
         case .unconfirmed: "the response is incomplete or not from an S3 service; check \(terms.endpoint)"
         case .tooLarge: "the response is too large"
         case .cancelled: "the request was cancelled"

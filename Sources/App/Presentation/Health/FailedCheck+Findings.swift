@@ -23,7 +23,7 @@ extension StoreStatus {
         let cause =
             bucket == nil
             ? "check the disk and its cable, for example with smartctl"
-            : "check the bucket's lifecycle rules, and who else has its key"
+            : "check the server's disks if it is yours, the bucket's lifecycle rules, and who else has its key"
         guard let lostAt else {
             return Finding(
                 .note, .ownStoreDamaged, of: name, "\(text); a full audit has passed since",
@@ -40,7 +40,8 @@ extension StoreStatus {
         return Finding(
             .attention, .ownStoreDamaged, of: name,
             "store \(SafeText.line(name)) could not read \(HumanText.count(suspectChunks, "replica")) in an audit",
-            hint: "check the disk or the service, then run `quloud audit --node \(Wording.argument(name))`")
+            hint: "check the disk or the service; then run `quloud repair`, which writes them again, and "
+                + "`quloud audit --node \(Wording.argument(name))`")
     }
 
     /// For the table of stores; nil until a replica has been audited or lost.

@@ -95,6 +95,8 @@ package protocol LocalOwner: Sendable {
     /// A batch could not be stored. This replaces the line in the log.
     /// - Parameter attempt: how often its store requests have been delivered.
     func storeFailed(_ error: any Error, attempt: Int)
+    /// A blob cannot be read although the store works, and is about to be written again.
+    func foundUnreadable(_ chunk: ChunkID) async
 }
 
 /// Returns the response to a request, or `nil` for silence. The context is nil while no holder runs.

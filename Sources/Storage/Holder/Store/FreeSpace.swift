@@ -23,6 +23,7 @@ package struct FreeSpace: Sendable {
     private func tidyAll(isUrgent: Bool) async throws -> Bool {
         var hasSpace = true
         var position: PackID?
+        var unreadable: BlobStoreError?
         // Nothing is deleted on the word of an index that may be damaged.
         while !context.mayLackRows, !Task.isCancelled {
             let records = try await context.index.packs(.untidy(after: position), limit: 64)
@@ -38,9 +39,13 @@ package struct FreeSpace: Sendable {
                 } catch let error as BlobStoreError where error.isArchived && error.kind != .absent {
                     // It cannot be copied, which does not keep the others from being deleted.
                     context.watch.isArchived(record.pack, error.description, at: context.time.now)
+                } catch let error as BlobStoreError where error.kind == .failed && error.cause == .unreadable {
+                    // Nor does a bad sector, but it is reported in the end.
+                    unreadable = unreadable ?? error
                 }
             }
         }
+        if let unreadable { throw unreadable }
         return hasSpace
     }
 

@@ -30,6 +30,7 @@ extension HolderContext {
                 var unreadable = held
                 unreadable.state = .damaged
                 try await index.commit([unreadable])
+                await localOwner?.foundUnreadable(held.chunk)
                 return .gone
             case .unreadable: return .busy
             case .damaged, .missing: return .gone

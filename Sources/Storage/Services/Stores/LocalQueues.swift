@@ -15,6 +15,7 @@ package final class LocalQueues: HolderFabric, LocalOwner {
     private let requests = WorkQueue<Delivery>()
     let member: NodeID
     let time: any TimeSource
+    let onUnreadable = Latest<@Sendable (ChunkID) async -> Void>({ _ in })
 
     /// - Parameter member: the owner's node, to which the holder books what it stores.
     package init(member: NodeID, time: any TimeSource) { (self.member, self.time) = (member, time) }
@@ -68,6 +69,8 @@ package final class LocalQueues: HolderFabric, LocalOwner {
             for mailbox in all.keys { all[mailbox]?.failure = failure }
         }
     }
+
+    package func foundUnreadable(_ chunk: ChunkID) async { await onUnreadable.value(chunk) }
 
     package func waiting(for node: NodeID) -> [TicketAddress: Int] { [:] }
 

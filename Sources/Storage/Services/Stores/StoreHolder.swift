@@ -29,6 +29,12 @@ final class StoreHolder: AttachedStore {
         let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
         reserve = OwnStore.reserve(sharesDisk: sharesDisk)
         heads = StoreHeads(on: medium) { note(Note(.ownStoreFailed, subject: "store \(store.name)", $0)) }
+        let noteDamage: @Sendable (String) async -> Void = { text in
+            note(Note(.ownStoreFailed, subject: "store \(store.name)", text))
+            // The log has it, and a catalog that fails has its own alarm.
+            try? await owner.noteLosses(1, at: store.id)
+        }
+        queues.onUnreadable.set { await noteDamage("chunk \($0.short) cannot be read, and is written again") }
         heads.onFull.set { [table = owner.destinations] in table.apply(.full(nil), to: store.id) }
         var settings = HolderSettings()
         settings.isOwnStore = true

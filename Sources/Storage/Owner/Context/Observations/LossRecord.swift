@@ -26,11 +26,16 @@ extension OwnerContext {
             losses[replica.node, default: []].insert(replica.chunk)
         }
         for (node, chunks) in losses.sorted(by: { $0.key < $1.key }) {
-            var record = NodeRecord()
-            record.failures = chunks.count
-            try await note([node: record])
-            try await keep(LossRecord(at: time.now), of: node.description)
+            try await noteLosses(chunks.count, at: node)
         }
         return changed
+    }
+
+    /// Also for what is written again without a verdict: an unreadable replica, or one of a store's small files.
+    package func noteLosses(_ count: Int, at node: NodeID) async throws(CatalogError) {
+        var record = NodeRecord()
+        record.failures = count
+        try await note([node: record])
+        try await keep(LossRecord(at: time.now), of: node.description)
     }
 }
