@@ -33,12 +33,14 @@ enum BlobMarker {
         return try content(in: root, of: copyName)?.id
     }
 
+    /// A damaged marker that has its copy is left to the store's owner, which also reports it.
     static func isCurrent(in root: FileDescriptor) throws(Errno) -> Bool {
         do {
-            return try content(in: root)?.format == format
+            guard let found = try content(in: root) else { return copy(in: root) != nil }
+            return found.format == format
         } catch {
             guard copy(in: root) != nil else { throw error }
-            return false
+            return true
         }
     }
 

@@ -19,7 +19,7 @@ extension StoreStatus {
             return unreadFinding
         }
         let text =
-            "store \(SafeText.line(name)) has lost or damaged \(HumanText.count(failures, "replica")) in the last 30 days"
+            "store \(SafeText.line(name)) has lost or damaged \(HumanText.count(failures, "replica or file", "replicas or files")) in the last 30 days"
         let cause =
             bucket == nil
             ? "check the disk and its cable, for example with smartctl"

@@ -64,9 +64,19 @@ extension OwnerService {
         return failed.filter { $0.check == .audit || sets.contains($0.set) }
     }
 
+    /// Returns the stores in which it has found damage.
+    func checkOnRequest(_ stores: [KnownStore]) async throws -> [KnownStore] {
+        let before = try await context.records()
+        try await withThrowingDiscardingTaskGroup { group in
+            for store in stores { group.addTask { try await self.checkOnRequest(store) } }
+        }
+        let after = try await context.records()
+        return stores.filter { after[$0.id]?.failures ?? 0 > before[$0.id]?.failures ?? 0 }
+    }
+
     /// Lists a bucket and checks the head of any store. A failure goes into the store's record, so that the audit goes
     /// on with the others and the daily work repeats the check.
-    func checkOnRequest(_ store: KnownStore) async throws {
+    private func checkOnRequest(_ store: KnownStore) async throws {
         guard store.attached != nil else { return }
         for chore in store.store.site.isBucket ? [StoreChore.listing, .head] : [.head] {
             var problem: String?

@@ -43,7 +43,8 @@ extension OwnerService {
     /// Checks the files that lead to a store's data.
     func checkHead(of known: KnownStore) async throws {
         guard let holder = known.holder else { return }
-        try await StoreComparison(context, known.store, holder, note: logger.noting).checkHead()
+        let comparison = StoreComparison(context, known.store, holder, note: logger.noting)
+        try await comparison.checkHead(isThorough: !known.store.site.isBucket)
     }
 
     /// Stored bytes that could not be restored without this store.

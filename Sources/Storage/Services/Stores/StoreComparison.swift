@@ -75,18 +75,19 @@ struct StoreComparison: Sendable {
         note(Note(.copiesFound, subject: "store \(store.name)", text))
     }
 
-    /// A store that has lost its head is behind, and so gets it again. Damaged key files are written again at once.
-    func checkHead() async throws {
+    /// A store that has lost its head is behind, and so gets it again. Its other small files are mended at once.
+    /// - Parameter isThorough: also reads the earlier heads.
+    func checkHead(isThorough: Bool = false) async throws {
         guard store.role != nil, holder.writeObstacle == nil,
             let given = try await context.catalog.acknowledgedHeads()[store.id],
             context.stores[store.id]?.record.owner == context.keys.headKey
         else { return }
         if try await holder.heads.readAgain(context.keys.headKey) < given {
             try await context.catalog.noteHead(given, keptBy: [], notBy: [store.id])
-        } else {
-            // A store that cannot be written to says so with the next head.
-            try? await holder.seal(for: context.keys)
         }
+        // A store that cannot be written to says so with the next head.
+        try? await holder.seal(for: context.keys)
+        if isThorough { try await holder.heads.checkAll(context.keys.headKey) }
     }
 
     private func lose(_ replicas: [Replica]) async throws -> Int {

@@ -13,10 +13,12 @@ package final class StoreHeads: HeadStore {
     }
 
     private let medium: any StoreMedium
-    private let note: @Sendable (String) -> Void
+    private let note: @Sendable (String) async -> Void
     private let newest = Mutex<(name: String, record: [UInt8])?>(nil)
     private let written = Mutex<Set<String>>([])
     private let damaged = Mutex<UInt64>(0)
+    /// The damaged files that are still there, with their sequence numbers.
+    private let damagedFiles = Mutex<[String: UInt64]>([:])
     private let turn = AsyncLock()
     /// Called for a head that another machine has written since this one last looked.
     let onNews = Latest<@Sendable () async -> Void>({})
@@ -25,8 +27,8 @@ package final class StoreHeads: HeadStore {
     private static let folder = "heads"
     private static let earlierMax = 64
 
-    /// - Parameter note: hears of damaged files.
-    package init(on medium: any StoreMedium, note: @escaping @Sendable (String) -> Void = { _ in }) {
+    /// - Parameter note: hears of each damaged file once.
+    package init(on medium: any StoreMedium, note: @escaping @Sendable (String) async -> Void = { _ in }) {
         (self.medium, self.note) = (medium, note)
     }
 
@@ -67,6 +69,8 @@ package final class StoreHeads: HeadStore {
             throw .failed(error.description)
         }
         newest.withLock { $0 = (name, record) }
+        damagedFiles.withLock { $0[name] = nil }
+        await removeDamaged(of: key, upTo: head.sequence)
         // What is left over goes with the next head.
         for file in Self.surplus(among: try await files(of: key), at: moment) {
             try? await medium.remove("\(Self.folder)/\(file.name)")
@@ -87,6 +91,26 @@ package final class StoreHeads: HeadStore {
         }
         newest.withLock { $0 = nil }
         return 0
+    }
+
+    /// Reads every head, and removes the damaged ones that a readable one supersedes.
+    func checkAll(_ key: HeadKey) async throws {
+        try await turn.lock()
+        defer { turn.unlock() }
+        var readable: UInt64 = 0
+        for file in try await files(of: key) where (try? await record(in: file, of: key)) != nil {
+            readable = max(readable, file.sequence)
+        }
+        if readable > 0 { await removeDamaged(of: key, upTo: readable) }
+    }
+
+    /// Nothing can mend them, and they would raise the alarm again after every restart.
+    private func removeDamaged(of key: HeadKey, upTo sequence: UInt64) async {
+        for (name, number) in damagedFiles.withLock({ $0 }).sorted(by: <)
+        where number <= sequence && name.hasPrefix(key.description) {
+            guard (try? await medium.remove("\(Self.folder)/\(name)")) != nil else { continue }
+            damagedFiles.withLock { $0[name] = nil }
+        }
     }
 
     /// The two newest stay, and the last of each recent day.
@@ -110,17 +134,23 @@ package final class StoreHeads: HeadStore {
     }
 
     private func record(in file: File, of key: HeadKey) async throws(ChunkIndexError) -> [UInt8]? {
-        var bytes: [UInt8]?
-        do { bytes = try await medium.read("\(Self.folder)/\(file.name)") } catch {
+        var bytes: [UInt8] = []
+        do {
+            // A newer head may have displaced it since the listing.
+            guard let found = try await medium.read("\(Self.folder)/\(file.name)") else { return nil }
+            bytes = found
+        } catch {
             guard error.kind == .tooLarge else { throw .failed(error.description) }
         }
-        if let record = bytes.flatMap(SavedHead.init)?.record, let head = try? CatalogHead.verified(record),
+        if let record = SavedHead(bytes)?.record, let head = try? CatalogHead.verified(record),
             head.key == key, file.sequence == 0 || file.sequence == head.sequence
         {
+            damagedFiles.withLock { $0[file.name] = nil }
             return record
         }
         damaged.withLock { $0 = max($0, file.sequence) }
-        note("the file of catalog head \(file.sequence) is damaged; using the one before it")
+        let isNews = damagedFiles.withLock { $0.updateValue(file.sequence, forKey: file.name) == nil }
+        if isNews { await note("the file of catalog head \(file.sequence) is damaged; using the one before it") }
         return nil
     }
 }

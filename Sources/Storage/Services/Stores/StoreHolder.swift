@@ -12,7 +12,7 @@ final class StoreHolder: AttachedStore {
     let host: HolderHost
     var context: HolderContext { host.context }
     let heads: StoreHeads
-    private let key: StoreKeyFile.Content
+    private let files: StoreFiles
     private let reserve: Int64
     private let reserveUsers = Latest(0)
 
@@ -28,13 +28,13 @@ final class StoreHolder: AttachedStore {
         let queues = LocalQueues(member: member, time: owner.time)
         let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
         reserve = OwnStore.reserve(sharesDisk: sharesDisk)
-        heads = StoreHeads(on: medium) { note(Note(.ownStoreFailed, subject: "store \(store.name)", $0)) }
         let noteDamage: @Sendable (String) async -> Void = { text in
             note(Note(.ownStoreFailed, subject: "store \(store.name)", text))
             // The log has it, and a catalog that fails has its own alarm.
             try? await owner.noteLosses(1, at: store.id)
         }
         queues.onUnreadable.set { await noteDamage("chunk \($0.short) cannot be read, and is written again") }
+        heads = StoreHeads(on: medium, note: noteDamage)
         heads.onFull.set { [table = owner.destinations] in table.apply(.full(nil), to: store.id) }
         var settings = HolderSettings()
         settings.isOwnStore = true
@@ -54,7 +54,8 @@ final class StoreHolder: AttachedStore {
             })
         context.owners.note(.own, of: member)
         node = KnownNode(id: keys.id, agreementKey: keys.agreementKey, label: "", lastSeen: owner.time.now)
-        key = StoreKeyFile.Content(secret: secret, name: store.name)
+        let key = StoreKeyFile.Content(secret: secret, name: store.name)
+        files = StoreFiles(of: keys.id, key: key, on: medium, noteDamage: noteDamage)
         var parts = HolderMedium(blobs: blobs, heads: heads)
         if medium is any BucketMedium { parts.interrupt = medium.close }
         parts.close = medium.close
@@ -75,14 +76,9 @@ final class StoreHolder: AttachedStore {
     }
 
     func seal(for keys: OwnerKeys) async throws {
-        for name in StoreKeyFile.names {
-            let bytes = try? await medium.read(name)
-            guard bytes.flatMap(StoreKeyFile.init)?.open(with: keys)?.name != key.name else { continue }
-            let sealed = try StoreKeyFile(key, for: keys).bytes
-            do { try await medium.write(sealed, as: name) } catch {
-                if error.kind == .full { heads.onFull.value() }
-                throw error
-            }
+        do { try await files.mend(for: keys) } catch {
+            if (error as? BlobStoreError)?.kind == .full { heads.onFull.value() }
+            throw error
         }
     }
 

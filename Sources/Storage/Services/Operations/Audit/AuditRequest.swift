@@ -31,8 +31,10 @@ package struct AuditRequest: Operation {
             try (try? owner.store(named: $0))?.id ?? node.friends.node(called: $0) ?? Self.node($0, among: known)
         }
         let stores = owner.context.stores.all.filter { $0.store.role != nil && (chosen == nil || chosen == $0.id) }
-        try await withThrowingDiscardingTaskGroup { group in
-            for store in stores { group.addTask { try await owner.checkOnRequest(store) } }
+        let damaged = try await owner.checkOnRequest(stores)
+        for store in damaged {
+            let text = "some of its files are damaged or missing; the node writes them again"
+            emit(.note(NoteReport(isWarning: true, subject: "store \(store.store.name)", text: text)))
         }
         let scope: Audit.Scope = sample.map { .sample($0) } ?? .all(on: chosen)
         let prefix = chunk?.lowercased() ?? ""
@@ -42,6 +44,8 @@ package struct AuditRequest: Operation {
                 scope, only: prefix.isEmpty ? nil : isWanted, fromSource: fromSource == true,
                 observer: OperationEvent.observer(emit))
         }
+        // Proofs of all replicas end the alarm, but not for damage that this very audit has found.
+        for store in damaged { try await owner.context.noteLosses(0, at: store.id) }
         let nodes = try await owner.context.catalog.nodes()
         var report = AuditReport(
             result, labels: Dictionary(nodes.map { ($0.id, $0.label) }, uniquingKeysWith: { $1 }),
