@@ -20,7 +20,9 @@ extension OwnerService {
             return try await work()
         } catch  where error is any PeerError || error is FabricError {
             // With several destinations, the error is that of the last one to fail.
-            guard try await freeSpace(in: fullStores, for: retried, observer), isRepeatable else { throw error }
+            guard try await freeSpace(in: fullStores, for: retried, observer), isRepeatable else {
+                throw (error as? DestinationsFull)?.updated(in: context) ?? error
+            }
             return try await work()
         }
     }
@@ -42,6 +44,28 @@ extension OwnerService {
         try await fillStores(observer)
     }
 
+    /// What `giveUpOldSnapshots` would do.
+    func forecastRoom(in store: KnownStore, _ observer: @escaping Observer) async throws -> PruneReport.Room {
+        let context = await workContext()
+        return try await taking(.pruning, observer) { _ in
+            let running = turnstile.subjects(of: .backup)
+            let prune = try await history.watching { try await StorePrune(context, running: running, retried: nil) }
+            var bytes: Int64 = 0
+            var last: PackID?
+            while let index = store.holder?.context.index {
+                try Task.checkCancellation()
+                let packs = try await index.packs(.after(last), limit: 16).map(\.pack)
+                guard !packs.isEmpty else { break }
+                let page = try await index.holdings(in: packs)
+                let needed = try await prune.needed(among: page.map(\.chunk))
+                bytes += page.filter { !needed.contains($0.chunk) }.reduce(0) { $0 + Int64($1.storedSize) }
+                last = packs.last
+            }
+            let sparesSnapshot = try await prune.sparesSnapshot(at: store.id)
+            return PruneReport.Room(store: store.store.name, bytes: bytes, deletesLastSnapshot: !sparesSnapshot)
+        }
+    }
+
     /// Returns whether any space was freed. A failure is reported, and does not hide that the store is full.
     /// - Parameter sparesSnapshot: leaves a store as it is if it would have no whole snapshot afterwards.
     func freeSpace(
@@ -60,7 +84,7 @@ extension OwnerService {
                 var hasFreed = false
                 for store in stores {
                     let keepsOld = sparesSnapshot ? try await !prune.sparesSnapshot(at: store.id) : false
-                    try await context.note(about: store.id) { $0.keepsOldSnapshots = keepsOld }
+                    try await context.note(keepsOldSnapshots: keepsOld, in: store.id)
                     if keepsOld {
                         if try await emptyTrash(of: store) > 0 { hasFreed = true }
                     } else if try await freeSpace(in: store, by: prune, context, observer) {

@@ -4,7 +4,7 @@ import QuloudServices
 extension PruneReport {
     package var text: String {
         let size = "\(HumanText.count(chunks, "chunk")) (\(HumanText.bytes(Int(sealedBytes))))"
-        guard chunks > 0 || !holders.isEmpty else { return "nothing to prune: every chunk is in use" }
+        guard chunks > 0 || !holders.isEmpty else { return room?.text ?? "nothing to prune: every chunk is in use" }
         var lines: [String] = []
         if chunks > 0 {
             lines.append(isDry ? "would prune \(size)" : "pruned \(size)")
@@ -15,7 +15,11 @@ extension PruneReport {
             lines.append(
                 "\(isAlone == true ? "stores" : "holders") released \(HumanText.count(released, "replica"))")
         }
-        if pendingCopies > 0 || chunks > 0 && isDry { lines.append(pending) }
+        if let room {
+            lines.append(room.text)
+        } else if pendingCopies > 0 || chunks > 0 && isDry {
+            lines.append(pending)
+        }
         return lines.joined(separator: "\n") + "\n\n" + table
     }
 
@@ -48,5 +52,15 @@ extension PruneReport {
             ])
         }
         return table.text
+    }
+}
+
+extension PruneReport.Room {
+    fileprivate var text: String {
+        let name = "store \(SafeText.line(store))"
+        guard bytes > 0 else { return "would delete nothing from \(name): snapshots need all that it has" }
+        let deletion = "would delete about \(Wording.bytes(bytes)) from \(name) at once"
+        guard deletesLastSnapshot else { return deletion }
+        return "\(deletion), including its last whole snapshot; it then has none until it has caught up"
     }
 }

@@ -137,13 +137,22 @@ extension OwnerContext {
         shortage.partial = try await catalog.allSnapshots().partial.max { $0.bytes < $1.bytes }?.id
         return shortage
     }
+
+    /// This is found out after the write that failed, so the hint that status has from that is renewed.
+    package func note(keepsOldSnapshots: Bool, in store: NodeID) async throws {
+        try await note(about: store) { $0.keepsOldSnapshots = keepsOldSnapshots }
+        let hint = try await shortage(at: store, limit: nil).hint
+        let writability = destinations[store].writability
+        guard writability.value == .full, let cause = writability.cause, cause.hint != hint else { return }
+        destinations.apply(.full(Failure(cause.kind, cause.messages, hint: hint)), to: store)
+    }
 }
 
 /// The destinations that could take a chunk have no space for it.
 package struct DestinationsFull: PeerError, Sendable, Equatable {
     /// With the labels of peers and the names of own stores.
     package let labels: [NodeID: String]
-    package let shortages: [NodeID: SpaceShortage]
+    package private(set) var shortages: [NodeID: SpaceShortage]
 
     /// Asks them why, since a refusal does not say.
     init(_ nodes: Set<NodeID>, in context: OwnerContext) async throws(CatalogError) {
@@ -157,6 +166,15 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
             shortages[node]?.trouble = profiles[node]?.store.trouble
         }
         (self.labels, self.shortages) = (labels, shortages)
+    }
+
+    /// With what has been found out since about the stores' old snapshots.
+    package func updated(in context: OwnerContext) -> DestinationsFull {
+        var full = self
+        for known in context.stores.all {
+            full.shortages[known.id]?.keepingOldSnapshots = known.record.keepsOldSnapshots ? known.store.name : nil
+        }
+        return full
     }
 
     package func explain(naming name: (NodeID) -> String?) -> Failure {

@@ -36,6 +36,11 @@ package struct StorePrune: Sendable {
         return try await context.store(store, hasWholeOneOf: staying)
     }
 
+    /// Those of the chunks that a full store keeps in any case.
+    package func needed(among chunks: [ChunkID]) async throws(CatalogError) -> Set<ChunkID> {
+        Set(try await context.catalog.numbers(of: chunks).filter { wanted.contains($0.value) }.keys)
+    }
+
     /// Has the catalog count the store's unneeded copies among its pending releases.
     package func dropCopies(at store: NodeID) async throws {
         for pages in [context.catalog.settledPages(), context.catalog.unfinishedPages()] {

@@ -47,7 +47,7 @@ package struct PruneRequest: Operation {
         let pending = try await catalog.pendingReleases()
         if !isDry { await warn(ofUnusable: Set(pending.keys).union(owner.context.stores.ids), owner, emit) }
         let labels = Dictionary(try await catalog.nodes().map { ($0.id, $0.label) }, uniquingKeysWith: { $1 })
-        return PruneReport(
+        var report = PruneReport(
             isDry: isDry, isAlone: owner.context.settings.isAlone ? true : nil, chunks: result.chunks,
             sealedBytes: result.bytes,
             holders: Set(result.byNode.keys).union(pending.keys).sorted().map { [friends = node.friends] node in
@@ -58,6 +58,8 @@ package struct PruneRequest: Operation {
                     name: owner.context.stores[node]?.store.name ?? friends.name(of: node))
             }, released: releases.released, guardSeconds: owner.context.settings.guardFor.inSeconds,
             seconds: took.inSeconds)
+        if let store, isDry { report.room = try await owner.forecastRoom(in: store, OperationEvent.observer(emit)) }
+        return report
     }
 
     /// A destination that is merely away needs no warning.
@@ -85,6 +87,13 @@ package struct PruneReport: Codable, Sendable, Equatable {
         package var pendingBytes: Int64
         package var name: String?
     }
+    package struct Room: Codable, Sendable, Equatable {
+        package var store: String
+        /// About how much would be deleted from it at once, including what was pruned earlier.
+        package var bytes: Int64
+        /// It would have no whole snapshot until it has caught up.
+        package var deletesLastSnapshot: Bool
+    }
     package var isDry: Bool
     /// True if the node has no peers, and `holders` are its own stores.
     package var isAlone: Bool?
@@ -97,4 +106,6 @@ package struct PruneReport: Codable, Sendable, Equatable {
     /// The deletion lock: how long after a renewal holders refuse to delete a copy.
     package var guardSeconds: Double
     package var seconds: Double
+    /// What `--make-room` would do; only in a dry run.
+    package var room: Room?
 }
