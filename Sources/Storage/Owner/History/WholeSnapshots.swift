@@ -18,4 +18,14 @@ extension OwnerContext {
         }
         return false
     }
+
+    /// Whether the catalog still has every chunk of a snapshot.
+    package func hasAllChunks(of snapshot: Snapshot) async throws -> Bool {
+        guard try await !catalog.numbers(of: [snapshot.manifest.id]).isEmpty else { return false }
+        var needed = WantedChunks(self)
+        do { try await needed.add(snapshot) } catch let error as ChunkUnavailable {
+            return try await !catalog.numbers(of: [error.chunk]).isEmpty
+        }
+        return !needed.hasUnknown
+    }
 }

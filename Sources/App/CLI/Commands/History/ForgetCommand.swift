@@ -22,8 +22,9 @@ struct ForgetCommand: Command {
                    quloud forget --keep-daily N [other --keep options] [SET...] [--dry-run]
 
             Removes snapshots from the history. Their data stays on your holders until `quloud prune` releases
-            it. Until then, and for some days afterwards, `quloud undelete` can bring them back. SNAPSHOT is
-            an id from `quloud snapshots`, a prefix of one, "latest" or SET@latest.
+            it. Until then, and for some days afterwards, `quloud undelete` can bring them back, unless a full
+            disk or bucket has needed the space. SNAPSHOT is an id from `quloud snapshots`, a prefix of one,
+            "latest" or SET@latest.
 
             The --keep options apply a policy once, to each SET. Without a SET they apply to every backup set,
             and to each group of other snapshots that have the same host and folders. The newest snapshot and
@@ -56,7 +57,9 @@ struct ForgetCommand: Command {
         guard !isDry else {
             throw UsageError(
                 "--dry-run applies only to --policy and the --keep options",
-                hint: "remove --dry-run; if you forget the wrong snapshot, `quloud undelete` brings it back")
+                hint:
+                    "remove --dry-run; if you forget the wrong snapshot, `quloud undelete` brings it back, unless a full store has deleted its data"
+            )
         }
         var snapshots = [SnapshotSelector(try arguments.next("SNAPSHOT"))]
         while let more = try arguments.nextIfAny("SNAPSHOT") { snapshots.append(SnapshotSelector(more)) }

@@ -3,7 +3,14 @@ import QuloudServices
 
 extension ForgetReport {
     package func text(_ time: TimeText) -> String {
-        let lines = forgotten.map { "forgot snapshot \($0.line(time))" }
+        var lines = forgotten.map { "forgot snapshot \($0.line(time))" }
+        if let deleted {
+            let which = deleted.count == 1 ? "it is" : "they are"
+            lines.append(
+                "a full store needed the space, and has deleted the only replica of the data of "
+                    + "\(HumanText.shortList(deleted.map { shortID($0) })); \(which) gone for good")
+            if deleted.count == forgotten.count { return lines.joined(separator: "\n") }
+        }
         let next =
             "run `quloud prune` to free the space; until then, `quloud undelete` can bring a snapshot back, "
             + "unless a full store has deleted its data"

@@ -21,16 +21,34 @@ package struct ForgetRequest: Operation {
         let all = try await owner.context.catalog.allSnapshots()
         let chosen = try chosen(among: all, now: owner.context.time.now)
         let baselines = all.complete.newestOfEach.flatMap { $0.baselines(among: all.complete) }
-        for last in chosen where baselines.contains(last) || last.notes.hold(at: owner.context.time.now) != nil {
-            let text =
-                "this is the last snapshot with files that have since vanished from the source; "
-                + "to get it back, run `quloud undelete \(last.id.short)`"
-            emit(.note(NoteReport(isWarning: true, subject: "snapshot \(last.id.short)", text: text)))
+        let now = owner.context.time.now
+        var deleted: Set<SnapshotID> = []
+        defer {
+            for last in chosen where baselines.contains(last) || last.notes.hold(at: now) != nil {
+                let text =
+                    "this is the last snapshot with files that have since vanished from the source"
+                    + (deleted.contains(last.id) ? "" : "; to get it back, run `quloud undelete \(last.id.short)`")
+                emit(.note(NoteReport(isWarning: true, subject: "snapshot \(last.id.short)", text: text)))
+            }
         }
+        let before = try await storedBytes(owner.context)
         let (gone, copies) = try await owner.forget(Set(chosen.map(\.id)), observer: OperationEvent.observer(emit))
+        let forgotten = chosen.filter { gone.contains($0.id) }
+        // Only a full store shrinks by this, and only then are the manifests worth reading.
+        if try await storedBytes(owner.context).contains(where: { $0.value < before[$0.key, default: 0] }) {
+            for snapshot in forgotten where try await !owner.context.hasAllChunks(of: snapshot) {
+                deleted.insert(snapshot.id)
+            }
+        }
         return ForgetReport(
-            forgotten: chosen.filter { gone.contains($0.id) }.map(SnapshotReport.init), headCopies: copies,
-            quorum: owner.context.settings.headQuorum)
+            forgotten: forgotten.map(SnapshotReport.init), headCopies: copies,
+            quorum: owner.context.settings.headQuorum,
+            deleted: deleted.isEmpty ? nil : forgotten.map(\.id).filter(deleted.contains).map(\.description))
+    }
+
+    private func storedBytes(_ context: OwnerContext) async throws(CatalogError) -> [NodeID: Int64] {
+        let stores = try await context.catalog.summary().stores.map(\.holder)
+        return Dictionary(stores.map { ($0.node.id, $0.sealedBytes) }, uniquingKeysWith: +)
     }
 
     private func chosen(among all: [Snapshot], now: Timestamp) throws(Failure) -> [Snapshot] {
@@ -53,4 +71,6 @@ package struct ForgetReport: Codable, Sendable, Equatable {
     /// Holders that have the updated catalog head.
     package var headCopies: Int
     package var quorum: Int
+    /// The ids of those that are gone for good, because a full store has deleted data that only it had; nil if none is.
+    package var deleted: [String]?
 }

@@ -23,12 +23,36 @@ package struct UndeleteRequest: Operation {
         do {
             let missing = try await owner.bringBack(snapshot, observer: OperationEvent.observer(emit))
             return UndeleteReport(snapshot: SnapshotReport(snapshot), missingChunks: missing)
-        } catch is ChunkUnavailable {
-            throw Failure(
-                .notFound, "cannot undelete snapshot \(snapshot.id.short): no online holder has its file list",
-                hint: "start any offline holders and try again; data that holders have already deleted cannot be "
-                    + "recovered")
+        } catch let error as ChunkUnavailable {
+            throw try await failure(to: snapshot, error, owner.context)
         }
+    }
+
+    /// It is gone for good only if every place that could have it has said that it does not.
+    private func failure(to snapshot: Snapshot, _ error: ChunkUnavailable, _ context: OwnerContext) async throws
+        -> Failure
+    {
+        let start = "cannot undelete snapshot \(snapshot.id.short)"
+        let unasked = context.stores.all.filter { $0.attached == nil && $0.status.state != .emptied }
+        let absences = unasked.map(\.absence).joined(separator: "; ")
+        let nodes = context.settings.isAlone ? [] : try await context.catalog.nodes()
+        if nodes.contains(where: { context.stores[$0.id] == nil }) {
+            return Failure(
+                .notFound, "\(start): no online holder has its file list" + (unasked.isEmpty ? "" : " (\(absences))"),
+                hint: "start any offline holders\(unasked.isEmpty ? "" : ", attach the stores,") and try again; if all "
+                    + "are online, they have deleted its data, and it is gone for good")
+        }
+        guard unasked.isEmpty else {
+            return Failure(
+                .notFound, "\(start): no attached store has its file list (\(absences))",
+                hint: "attach the other stores and try again; if they have deleted its data too, it is gone for good")
+        }
+        guard try await context.catalog.chunks([error.chunk])[error.chunk]?.isThere != true else {
+            return Failure(.failed, "\(start): \(error.failure.message)", hint: context.stores.remedy)
+        }
+        return Failure(
+            .notFound, "\(start): no store has its data any more, so it is gone for good",
+            hint: "`quloud snapshots` lists the snapshots that are left")
     }
 
     private func chosen(of owner: OwnerService) async throws -> Snapshot {
