@@ -36,6 +36,7 @@ package final class InMemoryBlobStore: BlobStore {
         var punches = true
         var refusals = 0
         var unreadable: Set<HoldingKey> = []
+        var badSectors: Set<BlobPlace> = []
         var isUnreadable = false
         var archived: Set<PackID> = []
         var refusesDeletion = false
@@ -92,6 +93,9 @@ package final class InMemoryBlobStore: BlobStore {
 
     package func read(_ count: Int, at place: BlobPlace) async throws(BlobStoreError) -> [UInt8]? {
         try requireUnarchived(place.pack)
+        if state.withLock({ $0.badSectors.contains(place) }) {
+            throw BlobStoreError(.failed, "input/output error", cause: .unreadable)
+        }
         if state.withLock({ state in state.isUnreadable || state.unreadable.contains { state.places[$0] == place } }) {
             throw BlobStoreError(.failed, "input/output error")
         }
@@ -206,6 +210,9 @@ extension InMemoryBlobStore {
     }
 
     package func failToRead(_ key: HoldingKey) { state.withLock { _ = $0.unreadable.insert(key) } }
+
+    /// Unlike a holding that fails, this is not met again once the blob has been written elsewhere.
+    package func failToRead(at place: BlobPlace) { state.withLock { _ = $0.badSectors.insert(place) } }
 }
 
 // MARK: - The whole store
