@@ -10,6 +10,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
+import nas_rehearsal
 import rounds
 import tables
 from machine import Sandbox, disk_use
@@ -192,11 +193,16 @@ def with_many_files(options: argparse.Namespace) -> dict[str, float]:
         }
 
 
+def rehearsals(options: argparse.Namespace) -> dict[str, float]:
+    files = max(int(SIZES[1] * options.scale / FILE_BYTES), CHANGES)
+    return nas_rehearsal.rows(options, lambda source: fill(source, files, FILE_BYTES), OWNED)
+
+
 def main(options: argparse.Namespace, machine: dict[str, object]) -> int:
     sizes = [size * options.scale for size in SIZES]
     copies = [at_size(options, size, pieces=False) for size in sizes]
     pieces = [at_size(options, size, pieces=True) for size in sizes]
-    single = on_the_line(options) | with_many_files(options)
+    single = on_the_line(options) | with_many_files(options) | rehearsals(options)
     head = ["", *(f"{size / GB:g} GB" for size in sizes), "projected", "4 of 8, projected"]
     lines = []
     for name, row in ROWS.items():
