@@ -178,7 +178,7 @@ package actor OwnerSchedule {
                 // Until then, nobody knows which head a rehearsal should find.
                 guard try await !self.owner.awaitsSources() else { return }
                 for target in try await self.owner.dueRehearsals() {
-                    _ = try await self.perform(RehearsalRequest.name) {
+                    _ = try await self.perform("rehearse") {
                         try await $0.rehearse(target, observer: observer)
                     }
                 }

@@ -45,7 +45,7 @@ struct DrillCommand: Command {
     ) { arguments throws(UsageError) in
         if arguments.flag("recovery") { return try RehearsalCommand.parse(&arguments) }
         if let stray = RehearsalCommand.options.first(where: arguments.flag) {
-            throw UsageError("--\(stray) needs --recovery", hint: "run `quloud drill --recovery --\(stray)`")
+            throw UsageError("--\(stray) needs --recovery", hint: "add --recovery to rehearse a recovery")
         }
         let files = try arguments.number("files", in: 1...10_000)
         return DrillCommand(sets: try arguments.words("SET"), files: files)
