@@ -16,7 +16,7 @@ struct RehearsalMachine: Sendable {
         RehearsalPorts { site in
             guard let make = media.value[site.place] else { throw Failure(.notFound, "no store in \(site.place)") }
             return make()
-        } openCatalog: {
+        } openCatalog: { _ in
             try await delay.value()
             if isFull.value { throw CatalogError(.full, "the disk is full") }
             return InMemoryOwnerCatalog()

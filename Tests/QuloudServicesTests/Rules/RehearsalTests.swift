@@ -138,6 +138,23 @@ import Testing
         }
     }
 
+    @Test(arguments: RehearsalForm.allCases) func pruningAndNewKeysRaiseNoAlarm(form: RehearsalForm) async throws {
+        try await withHome(["usb", "cloud"], holders: 2) { home, _ in
+            let owner = try await home.node().owner()
+            for round in 0..<3 {
+                home.tree.write("/home/new", testBytes(90_000, seed: UInt64(round + 2)))
+                try await home.backUp()
+                if round == 1 { try await home.perform(RotateRequest(reseals: true)) }
+                try await home.perform(PruneRequest())
+                try await owner.catchUpStores { _ in }
+                let reports = try await home.perform(RehearsalRequest(form: form))
+                #expect(reports.map(\.outcome) == [.passed, .passed, .passed], "\(reports)")
+                home.time.live(Home.day * 10)
+                try await StoreChores().runDaily(for: owner) { _ in }
+            }
+        }
+    }
+
     // MARK: Failing
 
     enum Harm: CaseIterable { case keyFile, newestHead, manifest, lostPack, settings }
@@ -298,6 +315,21 @@ import Testing
         let samples = (0..<10).map { ManifestSample(partsMax: 100, chunksMax: 1, draw: (Double($0) + 0.5) / 10) }
         #expect(samples.allSatisfy { $0.choose(among: parts).count == 100 })
         #expect(Set(samples.flatMap { $0.choose(among: parts) }) == Set(parts))
+    }
+
+    // MARK: The trial of a new store
+
+    @Test func aTrialLeavesNothingAndNoticesAnotherKeyFile() async throws {
+        let (place, id) = (InMemoryStorePlace(), NodeID(TokenBench.bytes(3)))
+        try await place.medium().create(id, keyFile: [1])
+        let trial = StoreTrial(on: place.medium(), at: StoreSite("/mnt/usb"))
+        try await trial.read(id, keyFile: [1])
+        try await trial.write(SeededEntropy(seed: 1))
+        let packs = try await place.blobs.packs(after: nil, limit: 9)
+        #expect(packs.isEmpty && place.content.files == [StoreKeyFile.name: [1]])
+        await #expect(throws: Failure.self) { try await trial.read(id, keyFile: [2]) }
+        place.blobs.setUnreadable(true)
+        await #expect(throws: (any Error).self) { try await trial.write(SeededEntropy(seed: 2)) }
     }
 
     // MARK: The paper

@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudOwner
 
 extension OwnerService {
-    /// By subject. A pass counts only for this recovery phrase, and for the store as it is now.
+    /// By subject. A pass counts only for this recovery phrase.
     func rehearsalRecords() async throws -> [String: RehearsalRecord] {
         var records = try await context.observed(RehearsalRecord.self)
         for (subject, record) in records where record.pass?.owner != context.keys.headKey {

@@ -22,7 +22,7 @@ struct Rehearsal: Sendable {
     /// - Throws: `Obstacle`, `TrialRecovery.Shortcoming`, and whatever a recovery throws.
     func run() async throws -> TrialRecovery.Result {
         let hasSettings = try await context.catalog.savedSettings() != nil
-        let catalog = try await preparing { try await ports.openCatalog() }
+        let catalog = try await preparing { try await ports.openCatalog(form) }
         let fresh = context.rehearsing(form, over: catalog, asksPeers: target == .holders)
         let result: TrialRecovery.Result
         switch target {

@@ -100,6 +100,7 @@ package actor StoreKeeper {
         for known in try await context.catalog.summary().stores where !counting.contains(known.holder.node.id) {
             try await context.catalog.setRole(nil, of: known.holder.node)
             try await context.catalog.keep(nil, as: .store, of: known.holder.node.id.description)
+            try await context.catalog.keep(nil, as: .rehearsal, of: known.holder.node.id.description)
         }
         await opener.ports.keepIndexes(Set(stores.map(\.id)))
     }

@@ -147,6 +147,8 @@ actor StoreSocket {
             let held = try await context.catalog.summary().stores.first { $0.holder.node.id == id }
             if let held, held.role == .counted { try await context.catalog.setRole(.extra, of: held.holder.node) }
             try await context.note(about: id) { [now = context.time.now] in $0.emptiedAt = now }
+            // What rehearsals have shown is not true of a store that starts again.
+            try await context.catalog.keep(nil, as: .rehearsal, of: id.description)
             tell(.ownStoreFailed, Failure.emptied(known.store).message)
         }
         await detach(as: .emptied(.emptied(known.store, hasOther: other != nil)))
