@@ -16,12 +16,6 @@ extension DataDirectory {
         return Self.fault(of: nodeKey) { _ = try SecretFile.node.read(nodeKey) }
     }
 
-    /// A recovery keeps the key elsewhere until it is complete.
-    var ownerKeyFault: Failure? {
-        guard hadNode, !isRecovering else { return nil }
-        return Self.fault(of: ownerKey) { _ = try OwnerKeyFile(path: ownerKey).headKey() }
-    }
-
     /// A new catalog in the place of a lost one would begin a second history.
     var missingCatalog: Failure? {
         // An older mark is that of another owner, whose recovery has failed here.
@@ -41,7 +35,7 @@ extension DataDirectory {
     }
 
     /// A key with the wrong mode or owner is not lost.
-    private static func fault(of path: String, read: () throws -> Void) -> Failure? {
+    static func fault(of path: String, read: () throws -> Void) -> Failure? {
         do {
             try read()
             return nil
