@@ -25,7 +25,7 @@ import Testing
         exclude_file = "\(folder)/excludes"
         dumps = ["postgresql://shop@db.example/shop"]
         [[notify]]
-        name = "../phone"
+        name = "phone"
         ntfy = "\(folder)/url"
         secret_file = "\(folder)/token"
         [[store]]
@@ -105,7 +105,7 @@ import Testing
             paths = ["/papers"]
             teleport = ["usb"]
 
-            [[future]]
+            [[wormhole]]
             name = "not a set"
 
             [[notify]]
@@ -119,7 +119,7 @@ import Testing
         #expect(saved.values.map(\.key.path) == ["owner.quorum"])
         #expect(saved.backups.map(\.name) == ["papers"])
         #expect(saved.notifies.map(\.mail) == ["ada@example.org"])
-        for word in ["from_the_future", "future", "chunking", "teleport", "pigeon"] {
+        for word in ["from_the_future", "future", "wormhole", "chunking", "teleport", "pigeon"] {
             #expect(saved.skipped.contains { $0.contains(word) }, "\(word): \(saved.skipped)")
         }
         #expect(throws: ConfigurationError.self) { try PortableSettings(stored: Array("a = = 1".utf8), paths: paths) }
