@@ -14,9 +14,9 @@ def story(internet):
     disk.plug(nas)
     clock.advance(330)
     nas.sudo("quloud init")
-    readme.start(nas)
     nas.sudo("quloud stores add usb /mnt/usb")
     nas.sudo(f"quloud sets add docs {readme.DOCUMENTS} --schedule daily")
+    readme.start(nas)
 
     def await_green():
         eventually("status is green", lambda: nas.json("quloud snapshots") and nas.sudo("quloud status", None).status == 0)
@@ -25,26 +25,29 @@ def story(internet):
         await_green()
         nas.stop()
         clock.advance(-330)
-        text = nas.sudo("quloud status", 3).says("is dated in the future").text
-        expect("in 329 d" not in text.partition("last complete")[2], f"no table has that date: {text}")
+        status = nas.sudo("quloud status", None)
         readme.start(nas)
+        status.says("the last backup of docs is dated in the future")
+        expect(status.status == 3 and "in 329 d" not in status.text, status.text)
         # The scheduler's random delay of up to two minutes does not apply.
         eventually("the schedule runs again", lambda: len(nas.json("quloud snapshots")) == 2)
         await_green()
 
     def months_without_a_backup_lead_the_status():
-        nas.sudo("quloud pause 300d")
+        nas.sudo("quloud config set limits.only_if false")
+        nas.stop()
         clock.advance(160)
+        readme.start(nas)
         text = nas.sudo("quloud status", 3).output
         expect(text.startswith("docs has not been backed up since") and "up to date" not in text, text)
-        nas.sudo("quloud resume")
+        nas.sudo("quloud config set limits.only_if true")
         await_green()
         clock.advance(-160)
         await_green()
 
     def a_set_on_the_disk_of_its_store_is_not_protected():
         nas.namespaces.shell("mkdir /mnt/usb/films; echo film >/mnt/usb/films/one")
-        nas.sudo("quloud sets add films /mnt/usb/films")
+        nas.sudo("quloud sets add films /mnt/usb/films --schedule manual")
         eventually("the change is noticed", lambda: stores(nas)["usb"]["sharesDisk"])
         nas.sudo("quloud backup films", None)
         nas.sudo("quloud status", 3).says("the only replica of films is in store usb")

@@ -29,6 +29,7 @@ import database_releases
 import delegate
 import disasters
 import discovery
+import earned_green
 import extensions
 import full_stores
 import getting_started
@@ -97,7 +98,7 @@ STORIES = {
     "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
-    "disk-damaged": damaged_disk.story, "saved-files": saved_files.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
+    "disk-damaged": damaged_disk.story, "earned-green": earned_green.story, "saved-files": saved_files.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
     "rehearsals": rehearsals.story, "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.

@@ -15,6 +15,7 @@ from fleet import Failed
 from lifetime_figures import Figures
 from lifetime_files import LONG, SHORT
 from lifetime_household import LEASE, Household, until
+from lifetime_machines import DAY
 from network import BROKER_PORT
 from story import expect
 from versions import previous_release
@@ -128,6 +129,22 @@ def nine_days_later_everything_restores(home):
 
 
 # A bucket
+
+def the_clock_is_eleven_months_ahead_for_a_night(home):
+    home.stop()
+    home.clock.advance(330)
+    home.start()
+    home.await_scheduled_backups()
+    home.stop()
+    home.clock.advance(-330)
+    home.nas.sudo("quloud status", 3).says("is dated in the future")
+    home.start()
+    home.await_scheduled_backups()
+    misdated = [one["id"] for one in home.nas.json("quloud snapshots") if one["createdAt"] > home.clock.now + DAY * 1000]
+    home.nas.sudo(f"quloud forget {' '.join(misdated)}")
+    home.drill()
+    home.await_green()
+
 
 def ada_adds_a_bucket(home):
     home.nights_pass(1)
@@ -326,6 +343,7 @@ EVENTS = [
     ada_audits_a_day_later,
     the_node_is_green_by_itself,
     nine_days_later_everything_restores,
+    the_clock_is_eleven_months_ahead_for_a_night,
     ada_adds_a_bucket,
     more_nights_pass,
     the_machine_is_recovered_from_the_bucket_alone,

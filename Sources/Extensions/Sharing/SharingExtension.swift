@@ -64,7 +64,9 @@ package struct SharingExtension: NodeExtension, TrustWatcher {
         status.keyDisclosures = try await TrustService(owner).keyDisclosures()
         guard rotateAfter > .zero, !owner.context.settings.readsOnly else { return }
         let ring = try await owner.context.vaults.all()
-        let old = ring.names.compactMap(ring.current).filter { owner.context.time.now.since($0.begunAt) >= rotateAfter }
+        let old = ring.names.compactMap(ring.current).filter {
+            !$0.begunAt.isWithin(rotateAfter, before: owner.context.time.now)
+        }
         status.oldKeys = old.isEmpty ? nil : old.map { OldKey(vault: $0.name, since: $0.begunAt.milliseconds) }
     }
 

@@ -31,7 +31,7 @@ package final class ReplayCache: Sendable {
         let admitted = state.withLock { state -> Bool in
             // A full one is swept again and again, or it would stay full of what has long expired; but not for every request.
             let isDue = state.seen.count >= min(capacity, max(1024, state.sweepAt))
-            if isDue, state.seen.count < capacity || now.since(state.sweptAt) >= .seconds(1) {
+            if isDue, state.seen.count < capacity || !state.sweptAt.isWithin(.seconds(1), before: now) {
                 state.sweptAt = now
                 let oldest = now.advanced(by: .zero - Limits.clockSkew)
                 state.seen = state.seen.filter { $0.value.until > oldest }

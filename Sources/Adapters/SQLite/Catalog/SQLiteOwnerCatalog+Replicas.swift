@@ -73,6 +73,16 @@ extension SQLiteOwnerCatalog: ReplicaCatalog {
         }
     }
 
+    package func replicasDue(after moment: Timestamp, on node: NodeID, limit: Int) throws(CatalogError) -> [Replica] {
+        try page { (reader) throws(DatabaseError) in
+            try reader.page(
+                """
+                replica_rows INDEXED BY rows_by_audit
+                WHERE \(Self.isOnNode) AND state <= 2 AND next_audit > ?2 ORDER BY next_audit, block
+                """, [.id(node), .time(moment)], limit: limit, rank: \.standing.nextAudit)
+        }
+    }
+
     package func nextAudits() throws(CatalogError) -> [NodeID: Timestamp] {
         let found = try rows(
             """

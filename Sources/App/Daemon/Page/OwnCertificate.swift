@@ -30,7 +30,10 @@ struct OwnCertificate {
         guard let chain = try? file(in: directory).read(), let end = Certificates.ends(pem: chain).first else {
             return false
         }
-        return end - SystemTime().now.milliseconds / 1000 <= renewedBefore
+        let now = SystemTime().now
+        let left = end - now.seconds
+        // One that was made while the clock was ahead is not valid yet. An unset clock could make no better one.
+        return left <= renewedBefore || left > lifetime + 86_400 && now >= FabricKeys.earliest
     }
 
     private static func file(in directory: DataDirectory) -> StateFile<[UInt8]> {

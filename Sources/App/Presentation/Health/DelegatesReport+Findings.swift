@@ -58,7 +58,7 @@ extension GivenTokenReport {
             let text = "the repair token of \(shown) dates from before the recovery, and does not cover this machine"
             findings.append(Finding(.attention, .delegateBehind, of: node, text, hint: renewal))
         } else if problem != nil || !isCurrent {
-            let isLasting = problem != nil && (listedAt.map { time.now - $0 > 3 * Self.day } ?? true)
+            let isLasting = problem != nil && (listedAt.map { !time.isWithin(.milliseconds(3 * Self.day), $0) } ?? true)
             let text =
                 problem.map { "cannot update the list of delegate \(shown): \(SafeText.line($0))" }
                 ?? "delegate \(shown) does not know of the newest changes yet"

@@ -253,7 +253,7 @@ extension OwnerStatus {
         let never = sets.filter { set in
             guard let drillWithinSeconds, let first = set.firstAt, !known.contains(set.name) else { return false }
             // The results of a lost machine's drills do not come back.
-            return Double(time.now - max(first, recoveredAt ?? first)) / 1000 > drillWithinSeconds
+            return ![first, recoveredAt ?? first].contains { time.isWithin(Duration(reported: drillWithinSeconds), $0) }
         }
         let untested =
             recoveredAt == nil ? "never been tested with a restore drill" : "had no restore drill since the recovery"
@@ -281,9 +281,7 @@ extension OwnerStatus {
         drills.compactMap { drill in
             let of = drill.set.isEmpty ? "" : " of \(SafeText.line(drill.set))"
             guard drill.failed > 0 else {
-                guard let limit = drillWithinSeconds,
-                    !Timestamp(milliseconds: drill.finishedAt).isWithin(Duration(reported: limit), before: time.moment)
-                else {
+                guard let limit = drillWithinSeconds, !time.isWithin(Duration(reported: limit), drill.finishedAt) else {
                     return nil
                 }
                 return Finding(
@@ -307,7 +305,9 @@ extension OwnerStatus {
                 headCopies == 0 ? .attention : .note, .headThin,
                 "recovering this machine requires the latest catalog head, but "
                     + HumanText.keepers(of: headCopies, quorum),
-                hint: "start any offline holders; the running node sends it again within an hour")
+                hint:
+                    "start any offline holders, and give full ones space; the running node sends it again within an hour"
+            )
         ]
     }
 

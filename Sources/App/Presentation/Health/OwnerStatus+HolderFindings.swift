@@ -88,7 +88,7 @@ extension OwnerStatus {
             recoverability.map { $0.unavailableBytes != nil || $0.items.contains { !$0.isRestorable } } ?? true
         return Finding(
             !isTooMany && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
-            "\(name) is offline (last seen \(time.words(holder.lastSeen)))"
+            "\(name) is offline (last seen \(time.ago(holder.lastSeen)))"
                 + (isTooMany && isCutOff ? "; too many holders are offline for a complete restore" : ""),
             hint: "check that it is switched on; its replicas will be replaced after "
                 + "\(HumanText.duration(Duration(reported: graceSeconds))) offline")

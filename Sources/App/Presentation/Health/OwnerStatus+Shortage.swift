@@ -21,8 +21,16 @@ extension OwnerStatus {
         return backups.allSatisfy { $0.survivesMachineLoss && $0.stores?.contains(where: apart.contains) == true }
     }
 
+    var isShortageBrief: Bool { isShortageInTransit || isShortageOfAbsentees }
+
+    /// A running backup gives each chunk to one holder after the other, and no finished one lacks a replica.
+    private var isShortageInTransit: Bool {
+        guard lost == 0, work.contains(where: { $0.kind == .backup }) else { return false }
+        return (recoverability?.backups ?? []).allSatisfy { $0.storedSpareHolders >= $0.wantedSpareHolders }
+    }
+
     /// Only holders that have just gone offline lack copies, and every backup could still lose another holder.
-    var isShortageBrief: Bool {
+    private var isShortageOfAbsentees: Bool {
         let away = holders.count { holder in
             holder.store == nil && holder.silentSeconds.map { $0 * 2 < graceSeconds } == true
         }

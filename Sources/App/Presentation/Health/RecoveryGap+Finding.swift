@@ -7,7 +7,7 @@ extension RecoveryGap {
 
     func finding(_ time: TimeText) -> Finding {
         let name = SafeText.line(name ?? "")
-        let isOverdue = since.map { time.now - $0 > Self.patienceMilliseconds } ?? false
+        let isOverdue = since.map { !time.isWithin(.milliseconds(Self.patienceMilliseconds), $0) } ?? false
         let saving = "make sure that a holder is online; the running node or the next backup then uploads it"
         if let remainder { return remainder.finding(of: name) }
         return switch kind {

@@ -58,11 +58,11 @@ extension StatusReport {
         }
     }
 
-    /// Milliseconds. Some servers are away now and then.
-    private static let stuckAfter: Int64 = 900_000
+    /// Some servers are away now and then.
+    private static let stuckAfter: Duration = .seconds(900)
 
     private func messages(_ time: TimeText) -> [Finding] {
-        hookProblems.filter { time.now - $0.since >= Self.stuckAfter }.map { problem in
+        hookProblems.filter { !time.isWithin(Self.stuckAfter, $0.since) }.map { problem in
             let name = SafeText.line(problem.name)
             return Finding(
                 .attention, .messagesStuck, of: problem.name,

@@ -103,7 +103,8 @@ extension StoreStatus.Bucket {
         }
         // A longer setting raises no alarm while the locks follow it. Each pass doubles the setting of its time.
         let (start, end) = (lockedAt ?? time.now, lockedUntil ?? .max)
-        let isOverdue = time.now - start > min(lockSeconds * 1100, end / 100 * 55 - start / 100 * 55)
+        let isOverdue =
+            !time.isPast(start) || time.now - start > min(lockSeconds * 1100, end / 100 * 55 - start / 100 * 55)
         return Finding(
             isOverdue ? .attention : .note, .bucketUnlocked, of: store, text,
             hint: "keep the node running; it extends the locks, with one request per object")

@@ -6,6 +6,10 @@ extension TimeText {
 
     func isPast(_ time: Int64) -> Bool { Timestamp(milliseconds: time).ifPast(at: moment) != nil }
 
+    func isWithin(_ limit: Duration, _ time: Int64) -> Bool {
+        Timestamp(milliseconds: time).isWithin(limit, before: moment)
+    }
+
     /// For sentences: "3 hours ago", "at an unknown time".
     func ago(_ time: Int64) -> String { isPast(time) ? words(min(time, now)) : "at an unknown time" }
 

@@ -47,7 +47,8 @@ extension DatabaseService {
         let all = try await databases()
         let gone = Set(tried.map(\.path)).subtracting(all.map(\.path))
         if !gone.isEmpty { try await context.catalog.forgetDrills(of: Array(gone)) }
-        let fresh = tried.filter { $0.problem.isEmpty && context.time.now.since($0.finishedAt) < age }.map(\.path)
+        let fresh = tried.filter { $0.problem.isEmpty && $0.finishedAt.isWithin(age, before: context.time.now) }.map(
+            \.path)
         let due = all.filter { $0.saved.size <= Self.drilledSizeMax && !fresh.contains($0.path) }
         if !due.isEmpty { _ = try await drill(due, observer: observer) }
     }

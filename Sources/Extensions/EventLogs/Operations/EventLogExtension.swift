@@ -80,8 +80,8 @@ package struct EventLogExtension: NodeExtension {
     private func problem(in context: OwnerContext) async throws -> String? {
         guard let logs else { return nil }
         let usual = logs.rules.after + logs.rules.pause(after: try await context.catalog.head()?.sequence ?? 0)
-        let overdue = context.time.now.advanced(by: .zero - usual - .seconds(3600))
-        let stuck = try await logs.spool.logs().filter { $0.waitsSince.map { $0 < overdue } ?? false }
+        let (patience, now) = (usual + .seconds(3600), context.time.now)
+        let stuck = try await logs.spool.logs().filter { $0.waitsSince?.isWithin(patience, before: now) == false }
         guard !stuck.isEmpty else { return nil }
         let names = stuck.map(\.name.text).joined(separator: ", ")
         return "events in \(names) are overdue for upload and exist only on this machine"

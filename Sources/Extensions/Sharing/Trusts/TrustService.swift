@@ -260,7 +260,7 @@ package struct TrustService: Sendable {
         let catalog = context.catalog
         let said = try await catalog.entries(.keyGiven, about: id.hex) + catalog.proposals(limit: .max).map(\.entry)
         let last = said.compactMap { entry -> Timestamp? in
-            if case .keyGiven(id, node, let last) = entry.fact { last } else { nil }
+            if case .keyGiven(id, node, let last) = entry.fact { last.ifPast(at: context.time.now) } else { nil }
         }.max()
         let isOfNow = moment.since(context.time.now) <= Limits.clockSkew
         return isOfNow && (last.map { moment.since($0) >= .seconds(3600) } ?? true)

@@ -35,7 +35,9 @@ package final class Absences: Sendable {
             let span = span ?? state.expected[node]?.span ?? .zero
             state.expected[node] = span > .zero ? Expected(lastHeard: now, span: min(span, Self.spanMax)) : nil
             let (new, old) = (state.expected[node], state.kept[node])
-            if let new, let old, new.span == old.span, now.since(old.lastHeard) < Self.staleness(span) { return }
+            if let new, let old, new.span == old.span, old.lastHeard.isWithin(Self.staleness(span), before: now) {
+                return
+            }
             guard new != old else { return }
             try file?.write(state.expected)
             state.kept = state.expected
@@ -48,7 +50,11 @@ package final class Absences: Sendable {
     /// - Parameter uptime: for how long this node has listened.
     package func missed(at now: Timestamp, listeningFor uptime: Duration) -> [NodeID: Expected] {
         guard uptime >= Self.listening else { return [:] }
-        return state.withLock { $0.expected.filter { now.since($0.value.lastHeard) > $0.value.span } }
+        // Without a usable time, the silence has lasted for as long as this node has listened.
+        let known = state.withLock(\.expected).mapValues {
+            Expected(lastHeard: $0.lastHeard.ifPast(at: now) ?? now.advanced(by: .zero - uptime), span: $0.span)
+        }
+        return known.filter { now.since($0.value.lastHeard) > $0.value.span }
     }
 }
 

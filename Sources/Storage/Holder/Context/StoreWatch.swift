@@ -117,7 +117,7 @@ package final class StoreWatch: Sendable {
     /// Many blobs are gone. Owners audit all that they have here for it, which finds more: that is the same loss.
     func lostMany(at now: Timestamp) {
         state.withLock { state in
-            if let last = state.lossAt, now.since(last) < .seconds(6 * 3600) { return }
+            if state.lossAt?.isWithin(.seconds(6 * 3600), before: now) == true { return }
             state.lossAt = now
         }
     }

@@ -128,10 +128,13 @@ package actor Audit {
         let (now, uptime) = (context.time.now, context.time.uptime)
         let table = context.destinations.table
         let resting = table.nodes { $0.hasMissedCheck(since: uptime - context.settings.retryAfter) }
-        let isDue = try await context.catalog.nextAudits().contains { $0.value <= now && !resting.contains($0.key) }
-        if isDue { return true }
+        let next = try await context.catalog.nextAudits().filter { !resting.contains($0.key) }
+        if next.values.contains(where: { $0 <= now }) { return true }
+        for node in next.keys.sorted() {
+            if try await !context.misdatedReplicas(on: node, limit: 1).isEmpty { return true }
+        }
         for store in context.stores.attached where table[store.id].mayRead && !table[store.id].kind.isBilled {
-            if try await !context.catalog.replicasDue(by: now, on: store.id, limit: 1).isEmpty { return true }
+            if try await !context.replicasToAudit(on: store.id, limit: 1).isEmpty { return true }
         }
         let present = table.lastCheck(since: uptime - RollCall.every * 2)?.present ?? []
         for node in present.sorted() where !table[node].isExcused(at: uptime) {
@@ -149,7 +152,7 @@ package actor Audit {
             // Little more than one question's worth for a slow node, so that the others need not wait for long.
             let isSlow = context.proofBytes(at: node) < context.settings.auditBatchBytes
             let limit = isSlow ? max(4, context.proofBytes(at: node) >> 19) : Self.pageSize
-            var page = try await context.catalog.replicasDue(by: context.time.now, on: node, limit: limit)
+            var page = try await context.replicasToAudit(on: node, limit: limit)
             if page.isEmpty, present.contains(node), !context.destinations[node].isExcused(at: context.time.uptime) {
                 page = try await context.catalog.replicasLostBySilence(on: node, after: nil, limit: limit)
             }

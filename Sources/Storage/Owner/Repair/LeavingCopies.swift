@@ -62,7 +62,7 @@ struct LeavingCopies: Sendable {
                     && context.destinations[$0.node].replicasCount(for: .repair)
             }
             let proved = others.filter {
-                $0.state == .valid && !silent.contains($0.node) && now.since($0.provenAt) < Self.proofAge
+                $0.state == .valid && !silent.contains($0.node) && $0.provenAt.isWithin(Self.proofAge, before: now)
             }
             if let chunk = chunks[copy.chunk], proved.count >= chunk.quorum {
                 free.append(copy.id)

@@ -13,7 +13,7 @@ package final class Background: Sendable {
 
     private let time: any TimeSource
     private let commands: any CommandRunner
-    private let pausedUntil = Latest<Timestamp?>(nil)
+    private let pausedUntil = Latest<(end: Timestamp, uptime: Duration)?>(nil)
     private let condition: Mutex<Condition>
 
     private static let askEvery: Duration = .seconds(60)
@@ -24,7 +24,8 @@ package final class Background: Sendable {
         condition = Mutex(Condition(command: onlyIf))
     }
 
-    package func pause(until end: Timestamp) { pausedUntil.set(end) }
+    /// A clock that is set back meanwhile does not make the pause longer.
+    package func pause(until end: Timestamp) { pausedUntil.set((end, time.uptime + end.since(time.now))) }
     package func resume() { pausedUntil.set(nil) }
 
     package func require(_ onlyIf: String) {
@@ -33,7 +34,10 @@ package final class Background: Sendable {
 
     /// Why the node starts nothing, as last known.
     package var hold: BackgroundHold? {
-        if let end = pausedUntil.value, end > time.now { return BackgroundHold(until: end.milliseconds) }
+        if let (end, uptime) = pausedUntil.value, end > time.now, uptime > time.uptime {
+            let left = time.now.advanced(by: uptime - time.uptime)
+            return BackgroundHold(until: (end.since(left) > Limits.clockSkew ? left : end).milliseconds)
+        }
         return condition.withLock { $0.isRefused ? BackgroundHold(command: $0.command) : nil }
     }
 

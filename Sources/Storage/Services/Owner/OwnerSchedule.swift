@@ -316,7 +316,7 @@ package actor OwnerSchedule {
         var failure: (any Error)?
         for snapshot in try await owner.newestOfEachSet() {
             if let at = last[snapshot.notes.set].flatMap(\.self), !unfinished.contains(snapshot.notes.set),
-                context.time.now.since(at) < context.settings.drillWithin * (context.isQuietTime ? 0.75 : 0.5)
+                at.isWithin(context.settings.drillWithin * (context.isQuietTime ? 0.75 : 0.5), before: context.time.now)
             {
                 continue
             }
@@ -338,6 +338,7 @@ package actor OwnerSchedule {
     private func prune() async throws {
         guard owner.sets.all.contains(where: { !$0.keep.isEmpty }) else { return }
         let now = context.time.now
+        prunedAt = prunedAt?.ifPast(at: now)
         if let prunedAt, now.since(prunedAt) < Self.hour * 24 { return }
         let newest = try await context.catalog.forgotten().map(\.at).max()
         guard let newest, newest > prunedAt ?? Timestamp(milliseconds: .min) else { return }

@@ -38,7 +38,7 @@ extension OwnerService {
     /// they name was placed.
     package func writeCustody(olderThan age: Duration = .zero) async throws {
         let waiting = try await context.catalog.proposals(limit: .max).map(\.entry)
-        guard let oldest = waiting.map(\.at).min(), context.time.now.since(oldest) >= age else { return }
+        guard waiting.contains(where: { !$0.at.isWithin(age, before: context.time.now) }) else { return }
         let hasHead = try await context.catalog.head() != nil
         guard hasHead || waiting.contains(where: { !$0.chunks.isEmpty }) else { return }
         try await writeHistory(.keep, observer: { _ in })

@@ -11,8 +11,7 @@ extension OwnerService {
         return try await context.time.limit(patience) { try await check.value() } != nil
     }
 
-    /// - Parameter unreachable: see `recoverability(without:)`.
-    package func status(without unreachable: Set<NodeID> = []) async throws -> OwnerStatus {
+    func gatherStatus(without unreachable: Set<NodeID>) async throws -> OwnerStatus {
         // No drill could ever replace the result for a set that has no snapshot left.
         let drilled = Set(try await newestOfEachSet().map(\.notes.set))
         let drills = try await context.catalog.drills().filter { drilled.contains($0.set) }
@@ -62,7 +61,8 @@ extension OwnerService {
             status.holders[index].destination = DestinationStatus(destinations[node])
             status.holders[index].proving = proving[node].map { OwnerStatus.Proving(share: $0) }
             let seen = destinations[node].sighting?.lastSeen
-            status.holders[index].lastSeen = max(holder.lastSeen, seen?.milliseconds ?? 0)
+            let past = [Timestamp(milliseconds: holder.lastSeen), seen].compactMap { $0?.ifPast(at: context.time.now) }
+            status.holders[index].lastSeen = past.max()?.milliseconds ?? holder.lastSeen
         }
         if plan.audits {
             let holders = status.holders.count { $0.valid + $0.unproved + $0.suspect > 0 }

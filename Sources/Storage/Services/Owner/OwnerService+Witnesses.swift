@@ -37,7 +37,7 @@ extension OwnerService {
         let now = context.time.now
         var status = OwnerStatus.Witnessing()
         var cosigned: [Int] = []
-        for word in try await context.catalog.witnessWords() where now.since(word.at) < Self.freshWord {
+        for word in try await context.catalog.witnessWords() where word.at.isWithin(Self.freshWord, before: now) {
             guard let note = try? SignedNote(parsing: word.note),
                 let checkpoint = try? Checkpoint.verified(note, by: context.keys.headKey)
             else { continue }

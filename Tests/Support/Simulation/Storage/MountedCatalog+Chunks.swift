@@ -86,6 +86,10 @@ extension MountedCatalog: ReplicaCatalog {
         try await look()
         return try await inner.replicasDue(by: moment, on: node, limit: limit)
     }
+    func replicasDue(after moment: Timestamp, on node: NodeID, limit: Int) async throws(CatalogError) -> [Replica] {
+        try await look()
+        return try await inner.replicasDue(after: moment, on: node, limit: limit)
+    }
     func nextAudits() async throws(CatalogError) -> [NodeID: Timestamp] {
         try await look()
         return try await inner.nextAudits()

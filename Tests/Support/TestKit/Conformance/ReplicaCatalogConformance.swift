@@ -197,6 +197,8 @@ package enum ReplicaCatalogConformance: String, ConformanceRule {
             "audits due")
         let one = try await catalog.replicasDue(by: Timestamp(seconds: 400), on: node, limit: 1)
         try require(one.map(\.chunk), is: [.numbered(2)], "the most overdue")
+        let later = try await catalog.replicasDue(after: Timestamp(seconds: 300), on: node, limit: 1)
+        try require(later.map(\.nextAudit.seconds), is: [400], "the first audit after a moment")
         let next = try await catalog.nextAudits()
         try require(
             next, is: [node: Timestamp(seconds: 100), .numbered(6): Timestamp(seconds: 90)], "the next audits")

@@ -50,6 +50,13 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
         return Array(due.sorted { $0.nextAudit < $1.nextAudit }.prefix(max(limit, 0)))
     }
 
+    package func replicasDue(
+        after moment: Timestamp, on node: NodeID, limit: Int
+    ) async throws(CatalogError) -> [Replica] {
+        let later = state.withLock { $0.allCounting.filter { $0.node == node && $0.nextAudit > moment } }
+        return Array(later.sorted { $0.nextAudit < $1.nextAudit }.prefix(max(limit, 0)))
+    }
+
     package func nextAudits() async throws(CatalogError) -> [NodeID: Timestamp] {
         let all = state.withLock { state in state.allCounting.filter { state.roles[$0.node] == nil } }
         return Dictionary(grouping: all, by: \.node).compactMapValues { $0.map(\.nextAudit).min() }

@@ -43,7 +43,8 @@ package struct ReplicaChange: Sendable, Equatable {
             // A judgement stands unless the proof was asked for in its knowledge.
             guard row.state.counts || row.state == known else { return nil }
             changed.state = .valid
-            changed.provenAt = max(row.provenAt, moment)
+            // Proofs may be applied out of order, but one from days ahead is of a wrong clock.
+            changed.provenAt = row.provenAt.since(moment) > DailyHour.day ? moment : max(row.provenAt, moment)
             changed.nextAudit = next
         case .suspect(let moment, let next, let unasked):
             guard row.state.counts else { return nil }

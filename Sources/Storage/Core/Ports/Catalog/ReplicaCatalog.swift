@@ -133,6 +133,8 @@ package protocol ReplicaCatalog: Sendable {
     func replicas(of chunks: [ChunkID]) async throws(CatalogError) -> [ChunkID: [Replica]]
     /// Counting replicas on a node whose next audit is due by `moment`, the most overdue first.
     func replicasDue(by moment: Timestamp, on node: NodeID, limit: Int) async throws(CatalogError) -> [Replica]
+    /// Counting replicas on a node whose next audit is later than `moment`, the earliest first.
+    func replicasDue(after moment: Timestamp, on node: NodeID, limit: Int) async throws(CatalogError) -> [Replica]
     /// When the next audit of a replica on each peer is due; nodes without counting replicas are absent.
     func nextAudits() async throws(CatalogError) -> [NodeID: Timestamp]
     /// Counting replicas in order of chunk number, then node, after the given pair; of one node only, if given.

@@ -18,6 +18,6 @@ enum SurplusRule {
 
     /// Whether another node has lately proved that it has the chunk.
     static func isProved(by replicas: [Replica], at now: Timestamp) -> Bool {
-        replicas.contains { $0.state == .valid && now.since($0.provenAt) < proofAge }
+        replicas.contains { $0.state == .valid && $0.provenAt.isWithin(proofAge, before: now) }
     }
 }
