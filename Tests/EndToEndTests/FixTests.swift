@@ -11,7 +11,7 @@ import Testing
 @Suite(.timeLimit(.minutes(20))) struct FixTests {
     /// Each of the two has a backup on the other.
     private func withBackups(_ body: (Pair) async throws -> Void) async throws {
-        try await Pair.with(megabytes: 0) { pair in
+        try await Pair.with(megabytes: 1) { pair in
             for node in [pair.host, pair.member] { try await backUp(node, of: pair) }
             try await body(pair)
         }
@@ -197,7 +197,7 @@ import Testing
     }
 
     @Test(.longForm) func aNodeWithoutBackupsCanStartAnEmptyCatalog() async throws {
-        try await Pair.with(megabytes: 0) { pair in
+        try await Pair.with(megabytes: 1) { pair in
             let member = pair.member
             await member.stop()
             try damage(member.data + "/catalog.sqlite")
