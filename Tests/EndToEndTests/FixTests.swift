@@ -84,6 +84,10 @@ import Testing
             let text = try String(contentsOfFile: pair.host.configuration, encoding: .utf8)
             #expect(text.contains("name = \"slow\"") && text.contains("[[notify]]"), "\(text)")
             #expect(try await pair.member.must("config", "get", "fabric.broker").text.contains("tls://127.0.0.1"))
+            try await pair.host.must("config", "set", "holder.allow_unsafe_filesystem", "true")
+            try await pair.host.must("config", "set", "page.listen", "127.0.0.1:0")
+            try await pair.host.start()
+            try await expectWorks(pair.member, of: pair)
         }
     }
 
@@ -156,6 +160,7 @@ import Testing
             try await pair.host.must("fix")
             try await expectWorks(pair.host, of: pair)
             try await backUp(pair.member, of: pair)
+            #expect(try await pair.host.status().machine.rival == nil, "its former id is no second host")
         }
     }
 
@@ -172,7 +177,8 @@ import Testing
             try await expectWorks(host, of: pair)
             #expect(!FileManager.default.fileExists(atPath: stray))
             try await backUp(pair.member, of: pair)
-            #expect(try await pair.member.run("fix", "broker").exit != .code(0))
+            await pair.member.stop()
+            #expect(try await pair.member.run("fix", "broker").text.contains("on the broker host"))
         }
     }
 

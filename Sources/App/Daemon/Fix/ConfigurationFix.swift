@@ -61,11 +61,10 @@ struct ConfigurationFix: Sendable {
         try write((Array(text.utf8), 0o644), to: draft)
         var notes = ["set this machine's own keys again, such as holder.blob_dir, [page] and a broker's address"]
         if let settings {
-            let configuration = try resolve(draft)
             var edit = try ConfigurationEdit(draft)
             let saved = try PortableSettings(stored: settings, paths: paths)
             for (key, value) in saved.values
-            where configuration.broker.isShared || key.path != PortableSettings.publicHost {
+            where role?.kind == .host || key.path != PortableSettings.publicHost {
                 try edit.set(key, to: key.text(value))
             }
             edit.append(tables: saved.backupTables + saved.notifyTables)

@@ -181,10 +181,21 @@ struct NodeFix {
         } else if let code = choices.code, case .member(let address, _) = QuloudNode.recoveryRoute(configuration) {
             ticket = .invitation(address: HostAndPort(address, defaultPort: HostAndPort.brokerPort), code)
         } else {
-            return
+            return try succeedAsHost()
         }
         _ = try await QuloudNode.join(
             with: ticket, configuration, overriding: [], configurationFile: file, recovering: words)
+    }
+
+    /// Members still have rosters of the old id. As after a recovery, those must not be taken for a second host's.
+    private func succeedAsHost() throws {
+        guard var book = try directory.state.members.read(), !book.list.members.isEmpty else { return }
+        let list = book.list
+        let gathering = MemberList.Gathering(
+            since: SystemTime().now, number: list.number, removed: list.gathering?.removed ?? [])
+        book.list = MemberList(list.members, number: list.number, gathering: gathering)
+        book.list.renumber()
+        try directory.state.members.write(book)
     }
 
     /// - Parameter trustsCatalog: false if that is lost too.
@@ -206,7 +217,7 @@ struct NodeFix {
         }
         try old.moveAway(["owner.key"], in: directory.path)
         try SecretFile.owner.write(root, to: directory.ownerKey)
-        return "wrote owner.key from the recovery phrase; `quloud key passphrase` protects it again, if it was"
+        return "wrote owner.key from the recovery phrase; if it had a passphrase, run `quloud key passphrase`"
     }
 
     private func phrase() async throws -> [String] {
@@ -252,12 +263,14 @@ struct NodeFix {
                 emit(event)
             }
         } catch let failure as Failure {
-            guard failure.kind == .notFound else { throw failure }
+            guard failure.kind == .notFound, !isKeyLost else { throw failure }
             let hint = "if this node has never made a backup, run `quloud fix catalog --empty`"
             throw Failure(
                 failure.kind, failure.messages, hint: [failure.hint, hint].compactMap(\.self).joined(separator: "; "))
         }
         if let passphrase { try key.write(try TypedWords.root(words), lock: passphrase, replacing: true) }
+        // It has never left its network.
+        if configuration.runsSharedBroker { report.recovery?.network = nil }
         report.kept += Self.asideCatalogs(in: directory).filter { !before.contains($0) }
         return isKeyLost ? "wrote owner.key from the recovery phrase, and rebuilt the catalog" : "rebuilt the catalog"
     }

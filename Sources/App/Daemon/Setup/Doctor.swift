@@ -19,7 +19,7 @@ struct Doctor: Sendable {
         let broker =
             configuration.needsNoBroker
             ? [Finding(.good, "broker", "not needed: this node has own stores and no network")]
-            : await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
+            : await examineBroker()
         let files = Surroundings(configuration: configuration, directory: directory).wrongFiles()
         let sets = await examineSets()
         let store = await examineStore()
@@ -30,6 +30,12 @@ struct Doctor: Sendable {
             broker, network, clock, volumes, distribution, await examineExtensions(),
         ]
         return parts.flatMap { $0 }
+    }
+
+    /// Without its key the node cannot log in, which says nothing of the broker.
+    private func examineBroker() async -> [Finding] {
+        guard directory.nodeKeyFault == nil else { return [] }
+        return await NATSProvider.examine(configuration, directory: directory, isRunning: isRunning)
     }
 
     private func examineExtensions() async -> [Finding] {
