@@ -65,8 +65,8 @@ def rotation(internet):
         eventually("it has heard from the disk", lambda: not awaited(new))
         expect(snapshots(new) == made, "it has the newest history, and has not backed up the empty folders")
         expect("paused" in findings(new), "the schedule still waits for the files")
-        new.stop()
         usb.unplug()
+        new.destroy()
 
     def a_second_command_adds_to_the_first():
         new, _ = replacement("third", usb, "/mnt/usb", 3)

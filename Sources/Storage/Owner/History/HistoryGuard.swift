@@ -126,14 +126,19 @@ extension HistoryError: ExplainedError {
             Failure(
                 .history, "cannot add to this history: catalog head \(head) has the highest possible number",
                 hint: "for new backups, run `quloud init` with a new data directory; restores still work")
-        case .awaiting(let sources):
-            Failure(
-                .history,
-                "the recovery has not heard from \(Wording.enumeration(sources.map(\.title))), which may have newer "
-                    + "backups; until then this node can restore, but not change its backups",
-                hint: "`quloud status` says how to reach \(sources.count == 1 ? "it" : "them"); if that is impossible, "
-                    + "run `quloud recover\(sources.map { " --without \(Wording.argument($0.name))" }.joined())`")
+        case .awaiting(let sources): Self.waiting(for: sources)
         }
+    }
+
+    private static func waiting(for sources: [RecoverySource]) -> Failure {
+        let options = sources.map { " --without \(Wording.argument($0.name))" }
+        let command = "quloud recover" + options.joined()
+        return Failure(
+            .history,
+            "the recovery has not heard from \(Wording.enumeration(sources.map(\.title))), which may have newer "
+                + "backups; until then this node can restore, but not change its backups",
+            hint: "`quloud status` says how to reach \(sources.count == 1 ? "it" : "them"); "
+                + "if that is impossible, run `\(command)`")
     }
 
     private func other(_ what: String) -> Failure {

@@ -36,30 +36,44 @@ package struct NamedSources: Sendable {
 
     private func current() async throws -> [RecoverySource] {
         let stores = context.stores.all.map(\.store).filter { $0.role != nil }.map(RecoverySource.init)
-        let (peers, hasPeers) = try await peers()
-        let members = peers.filter { context.kind(of: $0) == .member }.sorted()
-        let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }) { $1 }
-        let named = members.map { node in
-            let label = labels[node] ?? context.destinations[node].label
-            return RecoverySource(
-                member: node, name: context.peerName(of: node) ?? (label.isEmpty ? node.short : label))
-        }
-        let all = stores + (named.isEmpty && hasPeers ? [.network] : named)
+        let peers = context.settings.isAlone ? [] : try await peers()
+        let all = stores + peers
         guard all.encoded.count > Self.sizeMax else { return all }
+        let network: [RecoverySource] = peers.isEmpty ? [] : [.network]
         // The settings name the stores too.
-        let fewer = stores + (hasPeers ? [.network] : [])
-        return fewer.encoded.count > Self.sizeMax ? fewer.filter { !$0.kind.isStore } : fewer
+        return (stores + network).encoded.count > Self.sizeMax ? network : stores + network
     }
 
-    /// A head is drafted before the receipts of its backup are in, so those that have offered space count too.
-    private func peers() async throws -> (known: Set<NodeID>, hasAny: Bool) {
-        guard !context.settings.isAlone else { return ([], false) }
+    /// A head is drafted before the receipts of its backup are in, so members that offer space count too.
+    private func peers() async throws -> [RecoverySource] {
         let holding = try await context.holdingNodes()
-        let offering = context.destinations.nodes { $0.kind.isPeer && $0.freeBytes ?? 0 > 0 }
-        let others = [context.ownNode, context.policy.exportDisk?.node].compactMap(\.self)
+        var offers = context.destinations.table.records.filter { $1.kind.isPeer && $1.freeBytes ?? 0 > 0 }
+            .mapValues(\.label)
+        if holding.isEmpty, offers.isEmpty {
+            guard let found = try await firstOffers() else { return [.network] }
+            offers = found
+        }
+        for own in [context.ownNode, context.policy.exportDisk?.node].compactMap(\.self) { offers[own] = nil }
         // In a large network, most of those never get a chunk.
-        guard offering.count <= HolderGroup.smallNetworkMax else { return (holding, true) }
-        let peers = holding.union(offering).subtracting(others)
-        return (peers, !peers.isEmpty)
+        let peers = holding.union(offers.count > HolderGroup.smallNetworkMax ? [] : Array(offers.keys))
+        let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }) { $1 }
+        let members = peers.filter { context.kind(of: $0) == .member }.sorted().map { node in
+            let label = labels[node] ?? offers[node] ?? ""
+            let name = context.peerName(of: node) ?? (label.isEmpty ? node.short : label)
+            return RecoverySource(member: node, name: name)
+        }
+        return members.isEmpty && !(holding.isEmpty && offers.isEmpty) ? [.network] : members
+    }
+
+    /// The labels of the holders with space. A small first backup drafts its head before any has announced itself.
+    /// - Returns: nil if they cannot be asked. The upload reports why.
+    private func firstOffers() async throws -> [NodeID: String]? {
+        do {
+            let takers = try await Discovery(context).holders().filter(\.takesChunks)
+            return Dictionary(takers.map { ($0.node, $0.label) }) { $1 }
+        } catch  where error is FabricError || error is ClockIsOff {
+            try Task.checkCancellation()
+            return nil
+        }
     }
 }
