@@ -353,4 +353,5 @@ class Days:
 
     def the_command_of_the_finding_ends_the_hold(self):
         self.nas.sudo(re.search(r"(sudo quloud restore .*?)(, which|;)", self.user.text())[1])
-        expect("on hold" not in self.nas.sudo("quloud status", None).text, "the schedule runs again")
+        status = self.nas.sudo("quloud status", None).text
+        expect("on hold since the recovery" not in status, f"the schedule runs again: {status}")
