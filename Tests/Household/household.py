@@ -30,6 +30,7 @@ import delegate
 import disasters
 import discovery
 import earned_green
+import export_restore
 import extensions
 import full_stores
 import getting_started
@@ -94,7 +95,7 @@ STORIES = {
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
     "jobs-host-off": jobs.host_off, "broker-crash": outages.broker_crash,
     "web-restore": web_restore.story, "sources": sources.story, "restore-helper": restore_helper.story,
-    "previous-links": versions.previous_links, "places": places.story, "undo": undo.story,
+    "previous-links": versions.previous_links, "places": places.story, "undo": undo.story, "export-restore": export_restore.story,
     "manual-daily": manual_daily.story, "manual-upkeep": manual_upkeep.story, "manual-friends": manual_friends.story,
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,

@@ -28,9 +28,15 @@ extension DestinationClient {
 
     /// For work that own stores can do by themselves: if the broker is away now, it is not waited for.
     package func policyWithStores() async -> RequestPolicy {
-        guard reliesOnPeers, policy.exportDisk == nil, hasOpenStores() else { return policy }
-        let answer = try? await time.limit(.seconds(5)) { [network] in try await network.broker.brokerTime() }
+        guard policy.exportDisk == nil, hasOpenStores() else { return policy }
         var chosen = policy
+        if !settings.hasBroker, let links = fallbackLinks {
+            // Links stand in for the broker, and are not waited for either.
+            chosen.goesOnWithStores = await !links.reachesAnyHolder()
+            return chosen
+        }
+        guard reliesOnPeers else { return policy }
+        let answer = try? await time.limit(.seconds(5)) { [network] in try await network.broker.brokerTime() }
         chosen.goesOnWithStores = answer == nil
         return chosen
     }
@@ -72,7 +78,7 @@ extension DestinationClient {
                 guard error.isOfBroker, await !links.reachesAnyHolder() else { throw error }
             }
             // A link that returns is waited for even where nothing waits for the broker.
-            let patience = max(settings.linkPatience, brokerPatience)
+            let patience = policy.goesOnWithStores ? .zero : max(settings.linkPatience, brokerPatience)
             let wait = BrokerWait(network.watch, time: time, patience: patience, clock: network.isolation)
             return try await wait.retrying(request)
         } catch {
