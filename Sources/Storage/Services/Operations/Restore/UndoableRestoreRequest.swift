@@ -113,10 +113,9 @@ extension NodeServices {
 
 extension UndoableRestore {
     fileprivate var failureNote: NoteReport {
-        let name = id.prefix(8)
-        var text = "`quloud restores undo \(name)` takes back what this restore has changed"
+        var text = "`quloud restores undo \(id.prefix(8))` takes back what this restore has changed"
         if let bytes = setAsideBytes, bytes > 0 {
-            text += "; the replaced files take \(Wording.bytes(bytes)) until `quloud restores discard \(name)`"
+            text += "; the replaced files take \(Wording.bytes(bytes)) until `quloud restores discard \(id.prefix(8))`"
         }
         return NoteReport(isWarning: true, text: text)
     }
