@@ -27,7 +27,7 @@ def story(internet):
         """The backup is the first write that meets the trouble."""
         running = hub.begin(f"quloud backup {Films.write(hub, SMALL).folder}")
         eventually("the holder has noticed", lambda: peers.status(garden)["holder"].get("problem"))
-        expect("rebuild the index" not in garden.sudo("quloud status", None).text, "the hint fits a disk that has its data")
+        expect("quloud fix blobs" not in garden.sudo("quloud status", None).text, "the hint fits a disk that has its data")
         running.interrupt()
         running.ends(None)
         hub.sudo("quloud audit", None)
