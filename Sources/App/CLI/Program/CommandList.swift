@@ -24,7 +24,7 @@ extension CommandDefinition {
             [
                 AuditCommand.definition, HealCommand.definition, DrillCommand.definition, AcceptCommand.definition,
                 KeyCommand.definition, PlanCommand.definition, ConvertCommand.definition, StatisticsCommand.definition,
-                OperationsCommand.definition,
+                OperationsCommand.definition, FixCommand.definition,
             ]
         ),
         (
@@ -40,7 +40,7 @@ extension CommandDefinition {
             [
                 NodeCommand.definition, PageCommand.definition, ConfigCommand.definition, NotifyCommand.definition,
                 ReloadCommand.definition, PauseCommand.definition, PauseCommand.resumeDefinition,
-                DoctorCommand.definition, FixCommand.definition, EventsCommand.definition, MetricsCommand.definition,
+                DoctorCommand.definition, EventsCommand.definition, MetricsCommand.definition,
             ]
         ),
         (

@@ -23,8 +23,8 @@ struct FixCommand: Command {
         help: """
             Usage: quloud fix [PART...] [options]
 
-            Replaces a missing or damaged node.toml, node.key, owner.key or catalog. Stop the node first. The old
-            files are kept, and the command says where. To replace a whole machine, use `quloud recover`.
+            Replaces a missing or damaged node.toml, node.key, owner.key or catalog. Stop the node first. The
+            old files are kept, and the command says where. To replace a whole machine, use `quloud recover`.
 
             Name a PART where the node cannot tell that it is lost:
 
@@ -35,7 +35,7 @@ struct FixCommand: Command {
 
             Options:
               --data-dir DIR      without node.toml: the node's data directory, if that is not the default
-              --words-file FILE   without owner.key: read the recovery phrase from FILE, or "-" for standard input
+              --words-file FILE   without owner.key: read the recovery phrase from FILE; "-" is standard input
               --code CODE         without node.key, on a member: a code from `quloud invite NAME --replace`
               --empty             catalog: start an empty one, on a node that has never made a backup
 
