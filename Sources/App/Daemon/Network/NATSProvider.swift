@@ -81,10 +81,11 @@ struct NATSProvider: Sendable {
             let hub = configuration.broker.isShared ? try BrokerIdentity(directory) : nil
             if let hub {
                 try hub.writeCertificates()
-                let list = try directory.state.members.read()?.list ?? MemberList()
+                let record = try directory.state.hostRecord(at: SystemTime().now)
+                let list = record.list
                 config.members = logins(list.members, host: identity.publicKey)
-                // A member that finds the door shut takes itself for removed.
-                config.isDoorOpen = list.isGathering(at: SystemTime().now)
+                // A member that finds the door shut takes itself for removed, and a guest its invitation for used.
+                config.isDoorOpen = list.isGathering(at: SystemTime().now) || !record.invitations.isEmpty
                 // The hosting component reports a damaged list.
                 let coHosts = (try? directory.state.cluster.read()) ?? CoHostList()
                 let plan = coHosts.plan(rosterNumber: list.number, at: SystemTime().now)

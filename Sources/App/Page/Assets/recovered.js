@@ -22,7 +22,7 @@ export function recoveredView(setup, supply) {
   const { awaited, givenUp, network, problem, summary, commands } = setup;
   const isOutside = network ? !network.isResumed : awaited.some((source) => source.needsNetwork);
   return [
-    awaited.length > 0 && notice("attention", "The lost machine also backed up to the places below, which have not been heard. ",
+    awaited.length > 0 && notice("attention", "The lost machine also backed up to the places below, which have not answered yet. ",
       "You can restore now, but this machine makes no backups until each has answered or you have given it up."),
     problem && problemBox(problem),
     isOutside && networkCard(network, supply),

@@ -26,7 +26,7 @@ extension StateDirectory {
     }
 
     /// What a broker host starts with.
-    func hostRecord(at now: Timestamp) throws -> HostRecord {
+    package func hostRecord(at now: Timestamp) throws -> HostRecord {
         if let known = try members.read() { return known }
         guard let former = try formerMembers.read() else { return HostRecord() }
         let record = HostRecord(former.list(at: now))
