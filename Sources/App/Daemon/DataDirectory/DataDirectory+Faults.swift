@@ -18,9 +18,7 @@ extension DataDirectory {
 
     /// A new catalog in the place of a lost one would begin a second history.
     var missingCatalog: Failure? {
-        // An older mark is that of another owner, whose recovery has failed here.
-        let wasUsed = FileAccess.exists(catalogClosed.path) && !catalogClosed.predates(ownerKey)
-        guard wasUsed, !hasCatalog, !isRecovering else { return nil }
+        guard FileAccess.exists(catalogClosed.path), !hasCatalog, !isRecovering else { return nil }
         return Failure(.notFound, "\(catalog) is missing", hint: "stop the node and run `quloud fix catalog`")
     }
 

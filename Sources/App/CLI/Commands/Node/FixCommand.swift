@@ -86,8 +86,12 @@ struct FixCommand: Command {
         let file = try session.existingFile()
         let isLost = !FileAccess.exists(file) || (try? BoundedFile.read(file, sizeMax: 0)) != nil
         guard isLost || choices.parts.contains(.configuration) else {
-            guard dataDirectory != nil else { return FixReport() }
-            throw UsageError("--data-dir is for a lost configuration, but \(file) exists", hint: "leave it out")
+            // The same line can be repeated after a later step has failed.
+            let configured = try session.existingNode().configuration.node.dataDirectory
+            guard let dataDirectory, session.absolute(RawText(dataDirectory)).text != configured else {
+                return FixReport()
+            }
+            throw UsageError("\(file) exists, and names the data directory \(configured)", hint: "leave out --data-dir")
         }
         let given = dataDirectory.map { ConfigurationOverride(key: "node.data_dir", value: $0, flag: "--data-dir") }
         let named = given == nil ? try? session.existingNode().configuration : nil
