@@ -38,13 +38,17 @@ def rotation(internet):
     made = snapshots(nas)
 
     def replacement(name, disk, point, status):
+        for plugged in usb, vault:
+            if plugged.machine:
+                plugged.unplug()
         new = new_machine(internet, name)
         disk.plug(new, point)
         return new, recover(new, point, words, status)
 
     def data_on_the_other_disk_is_not_checked_and_nothing_is_written():
         new, recovery = replacement("first", usb, "/mnt/usb", 3)
-        recovery.says("quloud stores add vault /mnt/vault").says("not checked yet")
+        recovery.says("quloud stores add vault /mnt/vault")
+        recovery.says("not checked yet")
         expect({"recovery_waits", "chunks_unchecked"} <= findings(new).keys(), f"status says so: {findings(new)}")
         expect("no replica left" not in new.sudo("quloud status", 3).text, "nothing counts as lost")
         for command in "backup documents", "prune", f"forget {made[0]}", "key rotate":
@@ -53,7 +57,6 @@ def rotation(internet):
         new.sudo("quloud recover --without valut", 10).says("waiting for disk vault")
         new.sudo("quloud recover --without vault").says("backups can go on")
         expect("chunks_lost" not in findings(new), "a disk that may still come is not a loss")
-        usb.unplug()
 
     def the_running_node_takes_the_newer_history_of_a_disk_that_appears():
         new, _ = replacement("second", vault, "/mnt/vault", 0)
@@ -65,8 +68,7 @@ def rotation(internet):
         eventually("it has heard from the disk", lambda: not awaited(new))
         expect(snapshots(new) == made, "it has the newest history, and has not backed up the empty folders")
         expect("paused" in findings(new), "the schedule still waits for the files")
-        usb.unplug()
-        new.destroy()
+        new.stop()
 
     def a_second_command_adds_to_the_first():
         new, _ = replacement("third", usb, "/mnt/usb", 3)
