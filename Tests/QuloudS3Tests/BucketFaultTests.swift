@@ -63,6 +63,7 @@ import Testing
             try await server.inject("GET /00/ 99 cut")
             let error = await #expect(throws: BlobStoreError.self) { try await store.content(of: blob.name) }
             #expect(error?.kind == .failed && error?.cause == .unreadable)
+            #expect(server.time.pauses.reduce(.zero, +) < .seconds(1))
             try await server.inject("GET / 99 cut")
             await expectAbsent { try await store.content(of: blob.name) }
         }

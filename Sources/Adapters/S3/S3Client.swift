@@ -13,6 +13,8 @@ package final class S3Client: Sendable {
     static let width = 8
     /// The largest object that is read whole.
     package static let objectMax = 1 << 20
+    /// Each blob of a damaged pack fails by itself, and the longer pauses would add up to a store that seems to hang.
+    private static let cutsMax = 3
     private let reading = BlockingPool(label: "quloud.s3.read", width: width)
     private let writing = BlockingPool(label: "quloud.s3.write", width: width)
     private let idle = Mutex<[S3Connection]>([])
@@ -150,7 +152,8 @@ package final class S3Client: Sendable {
             if fault.mayBeOfProxy { explanation += WebProxy.remark(for: settings.endpoint.description) }
             let pause = responsiveness.pause(
                 after: fault, attempt: attempt, start: start, retryAfter: retryAfter, explanation)
-            guard fault.isTransient, let pause, (try? await time.sleep(for: pause)) != nil else {
+            let isHopeless = fault == .cutShort && request.headers["range"] != nil && attempt >= Self.cutsMax
+            guard fault.isTransient, !isHopeless, let pause, (try? await time.sleep(for: pause)) != nil else {
                 let isOfObject = fault.mayBeOfObject && request.headers["range"] != nil
                 let kind: BlobStoreError.Kind = fault == .tooLarge ? .tooLarge : isOfObject ? .failed : .absent
                 throw BlobStoreError(
