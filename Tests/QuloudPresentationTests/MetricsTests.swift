@@ -20,6 +20,9 @@ import Testing
         ]
         owner.recoverability = Recoverability([], keys: [], keptUntil: Timestamp(milliseconds: 5000), site: "")
         owner.drills = [.init(set: "mail", finishedAt: 3000, files: 20, failed: 1, firstFileSeconds: 1)]
+        var rehearsal = RehearsalStatus(destination: "usb", state: .passed)
+        rehearsal.passedAt = 6000
+        owner.rehearsals = [rehearsal]
         owner.work = [WorkReport(number: 1, kind: .backup, set: "mail", startedAt: Samples.now)]
         owner.stores = [
             StoreStatus(
@@ -59,6 +62,8 @@ import Testing
             "quloud_work{kind=\"backup\",state=\"running\"} 1",
             "quloud_last_run_duration_seconds{kind=\"backup\",set=\"mail\"} 12.5",
             "quloud_peer_direct{peer=\"8b1f00112233\"} 0",
+            "quloud_last_passed_rehearsal_timestamp_seconds{destination=\"usb\"} 6",
+            "quloud_rehearsal_failed{destination=\"usb\"} 0",
             "# TYPE quloud_dropped_messages_total counter",
         ] { #expect(lines.contains(line), "\(line) is not in\n\(text)") }
         // Every metric has something to say of such a node.

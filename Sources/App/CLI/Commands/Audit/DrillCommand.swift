@@ -22,9 +22,9 @@ struct DrillCommand: Command {
             were lost: all data comes from holders. Each file is compared with the local file, if that has not
             changed. Nothing is written to disk. Exits with status 4 if a file could not be restored.
 
-            With --recovery, it rehearses `quloud recover` from each own store alone, and from all holders together
-            (named @holders). This changes nothing there, and backups go on. A store that is absent is skipped.
-            Exits with status 4 if a recovery would fail.
+            With --recovery, it rehearses `quloud recover` from each own store alone, and from all holders
+            together (named @holders). This changes nothing there, and backups go on. A store that is absent
+            is skipped. Exits with status 4 if a recovery would fail.
 
             The daemon also runs both automatically; see [drill] in the configuration.
 
