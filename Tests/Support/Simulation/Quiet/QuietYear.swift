@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudPresentation
 import QuloudServices
 import QuloudTestKit
@@ -42,15 +43,13 @@ final class QuietYear {
         for day in 1...days {
             life.live(day: day)
             if household == .storesFirst, day == 3 { try await findFriend() }
-            stores?.disk.setPlugged(day % 5 != 0)
             let away = stage.draw { $0.chance(0.15) && day > 1 ? $0.one(of: holders) : nil }
             away?.setOffline(true)
             if day % 7 == 1 { try await owner.perform(BackupRequest(set: "cron")) }
             try await wake(on: day)
             away?.setOffline(false)
-            stores?.disk.setPlugged(true)
             if stage.draw({ $0.chance(0.05) }) { try await reboot() }
-            try await wake(on: day)
+            try await wake(on: day, leavingDiskPlugged: day % 5 != 4)
         }
         guard readsDuringBackups > 0 else { throw Self.violation("status was never read during a backup") }
         let holds = try await owner.snapshots().count {
@@ -87,7 +86,7 @@ final class QuietYear {
         schedule = Task { [service = owner.service] in await OwnerSchedule(service).run() }
     }
 
-    private func wake(on day: Int) async throws {
+    private func wake(on day: Int, leavingDiskPlugged isPlugged: Bool = true) async throws {
         let start = stage.clock.uptime
         while stage.clock.uptime - start < Self.awake || !owner.service.board.work.isEmpty {
             let isBackingUp = owner.service.board.work.contains { $0.kind == .backup }
@@ -98,6 +97,11 @@ final class QuietYear {
             try await stage.clock.sleep(for: stage.draw { $0.milliseconds(isBackingUp ? 10...200 : 100...900) })
         }
         try await requireGreen("day \(day)")
+        // Not in the middle of work: a disk that is pulled then is a failure.
+        if let disk = stores?.disk, disk.isPlugged != isPlugged {
+            disk.setPlugged(isPlugged)
+            await owner.service.context.stores.lookAgain.value()
+        }
         stage.scheduler.pass(.seconds(43_200) - (stage.clock.uptime - start))
     }
 
