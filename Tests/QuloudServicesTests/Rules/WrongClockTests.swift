@@ -18,7 +18,7 @@ import Testing
             switch self {
             case .wasAhead: [Home.day * 330]
             case .wasBehind: [Home.day * -330]
-            case .jumps: [Home.day * -330, Home.day * 700, Home.day * 40]
+            case .jumps: [Home.day * -330, Home.day * 700, Home.day * 100]
             }
         }
     }
@@ -94,13 +94,15 @@ import Testing
             let pause = { owner.background.pause(until: home.time.now.advanced(by: .seconds(7200))) }
             return Row(store: pause, patience: .seconds(7201)) { owner.background.hold == nil }
         case .custodyEntry, .unsavedSettings:
+            var settings: [UInt8] = []
             let propose = {
                 try await backUp()
-                try await owner.propose(settings: testBytes(20))
+                settings.append(1)
+                try await owner.propose(settings: settings)
             }
             return Row(store: propose, patience: .seconds(7200)) {
                 guard time == .custodyEntry else {
-                    let gaps = try await owner.recoveryGaps(settings: testBytes(20))
+                    let gaps = try await owner.recoveryGaps(settings: settings)
                     return gaps.map { $0.finding(text) }.worst == .attention
                 }
                 try await owner.writeCustody(olderThan: .seconds(3600))
