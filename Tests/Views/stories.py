@@ -210,7 +210,7 @@ def names():
         with open(f"{place}/other/{first_name}{SOURCE}/file", "rb", buffering=0) as forgotten, \
                 open(f"{place}/other/latest{SOURCE}/file", "rb", buffering=0) as kept:
             assert forgotten.read(100) == old[:100] and kept.read(100) == new[:100]
-            trees.write(f"{SOURCE}/file", b"newest")
+            trees.write(f"{SOURCE}/file", b"newest" * 400_000)
             backup()
             quloud("forget", first)
             wait_until(lambda: first_name not in os.listdir(f"{place}/other") or second_name not in os.listdir(f"{place}/other"))
@@ -221,7 +221,7 @@ def names():
             except OSError as error:
                 assert error.errno in (errno.ESTALE, errno.ENOENT, errno.EIO), error
         with open(f"{place}/other/latest{SOURCE}/file", "rb") as file:
-            assert file.read() == b"newest"
+            assert file.read() == b"newest" * 400_000
 
 
 def rclone():
