@@ -100,7 +100,7 @@ import Testing
                 let steps = (announces ? [Self.announcement] : []) + Self.changes.prefix(count)
                 let (report, isAsBefore) = try await undo(after: steps, seed: seed + UInt64(count) * 4)
                 #expect(isAsBefore, "after \(count) changes, with seed \(seed)")
-                #expect(report.reasons == [] && report.wasInterrupted == nil)
+                #expect(report.reasons == [] && report.wasInterrupted == nil, "\(report.reasons)")
             }
         }
     }

@@ -229,6 +229,14 @@ struct RestoreUndo {
         return mirror
     }
 
+    /// The journal may end between the steps for an old file and for the one that took its place.
+    private mutating func removeUnrecordedSuccessor(at path: TreePath) throws(TreeError) {
+        guard !staying.contains(path), let now = try present(path), now.kind != .directory else { return }
+        guard !isLater(now) || Self.hasLostContent(now), try !hasLaterLog(path) else { return }
+        try writer.mover.setAside(path)
+        report.removed += 1
+    }
+
     private mutating func bringBack(_ path: TreePath, from position: Int, wasOpen: Bool) throws(TreeError) {
         guard record.asideFolders.indices.contains(position) else { return }
         let aside = record.asideFolders[position]
@@ -237,6 +245,7 @@ struct RestoreUndo {
             throw TreeError(.failed, "cannot open \(aside): \(error.message); is its disk mounted?")
         }
         guard let old = try ground.status(of: Array(path.name), in: mirror) else { return }
+        if wasInterrupted { try removeUnrecordedSuccessor(at: path) }
         let (directory, name) = try ground.place(path)
         guard try ground.status(of: name, in: directory) == nil else {
             throw TreeError(.exists, "the earlier version stays in \(aside)")
