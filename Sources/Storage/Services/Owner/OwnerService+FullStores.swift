@@ -45,7 +45,7 @@ extension OwnerService {
     }
 
     /// What `giveUpOldSnapshots` would do.
-    func forecastRoom(in store: KnownStore, _ observer: @escaping Observer) async throws -> PruneReport.Room {
+    func forecastRoom(in store: KnownStore, _ observer: @escaping Observer) async throws -> RoomForecast {
         let context = await workContext()
         return try await taking(.pruning, observer) { _ in
             let running = turnstile.subjects(of: .backup)
@@ -62,7 +62,7 @@ extension OwnerService {
                 last = packs.last
             }
             let sparesSnapshot = try await prune.sparesSnapshot(at: store.id)
-            return PruneReport.Room(store: store.store.name, bytes: bytes, deletesLastSnapshot: !sparesSnapshot)
+            return RoomForecast(store: store.store.name, bytes: bytes, deletesLastSnapshot: !sparesSnapshot)
         }
     }
 

@@ -55,7 +55,7 @@ extension PruneReport {
     }
 }
 
-extension PruneReport.Room {
+extension RoomForecast {
     fileprivate var text: String {
         let name = "store \(SafeText.line(store))"
         guard bytes > 0 else { return "would delete nothing from \(name): snapshots need all that it has" }

@@ -87,13 +87,6 @@ package struct PruneReport: Codable, Sendable, Equatable {
         package var pendingBytes: Int64
         package var name: String?
     }
-    package struct Room: Codable, Sendable, Equatable {
-        package var store: String
-        /// About how much would be deleted from it at once, including what was pruned earlier.
-        package var bytes: Int64
-        /// It would have no whole snapshot until it has caught up.
-        package var deletesLastSnapshot: Bool
-    }
     package var isDry: Bool
     /// True if the node has no peers, and `holders` are its own stores.
     package var isAlone: Bool?
@@ -107,5 +100,5 @@ package struct PruneReport: Codable, Sendable, Equatable {
     package var guardSeconds: Double
     package var seconds: Double
     /// What `--make-room` would do; only in a dry run.
-    package var room: Room?
+    package var room: RoomForecast?
 }
