@@ -50,6 +50,12 @@ package struct FileKeeper: Sendable {
         }
     }
 
+    /// Seals the same files again, so that the next head uploads them wherever it uploads its list.
+    package func renew() async throws {
+        let files = try await earlier()
+        if !files.contents.isEmpty { try await keep(files) }
+    }
+
     /// Since when the head has lacked the proposed files; nil if it has them.
     package func unsavedSince() async throws -> Timestamp? {
         guard let record = try await record() else { return nil }

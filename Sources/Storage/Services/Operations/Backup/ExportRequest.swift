@@ -53,6 +53,8 @@ extension OwnerService {
     fileprivate func finishExport(to disk: ExportDisk, emit: @escaping Emit) async throws {
         guard try await disk.leave(context) else { return }
         do {
+            // Their chunk may be on the disk alone, and would count as stored.
+            try await FileKeeper(context).renew()
             try await writeHistory(.keep, observer: OperationEvent.observer(emit))
         } catch {
             let failure = Failure(explaining: error)
