@@ -198,6 +198,8 @@ class Absence:
         self.laptop.sudo(f"quloud join {self.hub.address} {code} --recover --words-file -", given=" ".join(old.words))
         owner = peers.status(self.laptop)["owner"]
         expect(owner["valid"] + owner["unproved"] == COPIES * owner["chunks"] > 0, f"all copies are found: {owner}")
+        # No catalog head was written after its loss.
+        self.laptop.sudo("quloud recover --without shed")
         self._shorten_grace("40s")
         readme.start(self.laptop)
         for number, films in enumerate(self.films):
