@@ -329,10 +329,12 @@ class Days:
         self.nas.destroy()
         self.nas = self._install("nas", (Disk(self.internet, "new"), "/mnt/data"), (self.usb, "/mnt/usb"))
         self.nas.namespaces.shell(FILES.splitlines()[1])
+        # A real replacement takes longer to set up than the friend remembers the old network card.
+        self.friend.namespaces.shell("ip neighbour flush all")
         self._press("Recover a lost machine", "It backed up to a disk", "/mnt/usb")
         self.user.type("Recovery phrase", " ".join(self.words))
         self.user.press("Recover")
-        self.user.sees("Your backups are back")
+        self.user.sees("Your backups are back.*hosts your network again")
         expect("catalog head" not in self.user.text(), "the page uses no terms of the protocol")
         self._press("Continue to your files", "Restore everything…", "Continue")
         self._restore("Restore of everything in place Done")
