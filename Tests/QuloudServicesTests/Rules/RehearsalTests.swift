@@ -64,7 +64,7 @@ import Testing
         try #require(try await home.perform(StatusRequest()).owner)
     }
 
-    private func rehearse(_ home: Home, _ form: RehearsalForm? = nil) async throws -> [RehearsalReport.Outcome] {
+    private func rehearse(_ home: Home, _ form: RehearsalForm? = nil) async throws -> [RehearsalReport.Ending] {
         try await home.perform(RehearsalRequest(form: form)).map(\.outcome)
     }
 

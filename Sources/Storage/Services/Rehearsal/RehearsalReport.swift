@@ -3,12 +3,12 @@ import QuloudOwner
 
 /// What came of the rehearsal of a recovery from one own store, or from all holders together.
 package struct RehearsalReport: Codable, Sendable, Equatable {
-    package enum Outcome: String, Codable, Sendable, CaseIterable { case passed, failed, unfinished, skipped }
+    package enum Ending: String, Codable, Sendable, CaseIterable { case passed, failed, unfinished, skipped }
 
     /// The name of an own store, or "@holders".
     package var destination: String
     /// "passed"; "failed"; "unfinished" if this machine could not run it; "skipped" if the destination is absent or behind.
-    package var outcome = Outcome.passed
+    package var outcome: Ending = .passed
     /// "full", or "light" if only the newest snapshots and samples were read.
     package var form: RehearsalForm
     /// Why it did not pass.
