@@ -29,6 +29,14 @@ private final class HolderAsStore: AttachedStore {
     func seal(for _: OwnerKeys) {}
 }
 
+extension World {
+    /// Requests run into their timeout. A fabric that hurries would fail them at once.
+    fileprivate func hang(_ holder: TestHolder) {
+        fabric.setRules { $0.hurries = false }
+        holder.freeze()
+    }
+}
+
 extension TestHolder {
     fileprivate func freeze() { cheat.withLock { $0 = { _, _ in nil } } }
 }
@@ -51,10 +59,10 @@ extension SystemTests {
                 let owner = try world.owner { $0.quorum = 1 }
                 let snapshot = try await owner.backUpFilms()
                 owner.context.destinations.memberName.set { _ in "attic" }
-                holders[0].freeze()
+                world.hang(holders[0])
                 let start = world.time.uptime
                 #expect(try await owner.restore(snapshot) != owner.original)
-                #expect(world.time.uptime - start < .seconds(180))
+                #expect((DownloadWait.budget..<Duration.seconds(180)).contains(world.time.uptime - start))
                 #expect(
                     owner.complaints.count == 4
                         && owner.complaints.allSatisfy { $0.contains("(attic does not respond)") })
@@ -68,10 +76,10 @@ extension SystemTests {
                 let owner = try world.owner { $0.quorum = 2 }
                 let snapshot = try await owner.backUpFilms()
                 HolderAsStore(holders[0], named: "usb", at: "/mnt/usb", of: owner)
-                holders[0].freeze()
+                world.hang(holders[0])
                 let start = world.time.uptime
                 #expect(try await owner.restore(snapshot) == owner.original)
-                #expect(world.time.uptime - start < DownloadWait.first * 2)
+                #expect((DownloadWait.first..<DownloadWait.first * 2).contains(world.time.uptime - start))
                 #expect(try await owner.replicaMap().values.allSatisfy { $0.count == 2 }, "a timeout loses nothing")
             }
         }
