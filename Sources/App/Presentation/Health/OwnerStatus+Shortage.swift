@@ -44,6 +44,8 @@ extension OwnerStatus {
             "the running node uploads more replicas once enough holders are online and have space; "
             + "run `quloud repair` to try now"
         guard (1..<max(quorum, 1)).contains(holders.count) else { return usual }
-        return usual + "; if no more members will join, run `quloud config set owner.replicas \(holders.count)`"
+        let replicas = String(holders.count)
+        return usual
+            + "; if no more members will join, run `quloud config set owner.replicas \(Wording.argument(replicas))`"
     }
 }
