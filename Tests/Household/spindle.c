@@ -5,8 +5,8 @@
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <pthread.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,7 +17,7 @@
 #define DISK "/var/lib/quloud"
 #define REAL(name) ((__typeof__(&(name)))dlsym(RTLD_NEXT, #name))
 
-static pthread_mutex_t motor = PTHREAD_MUTEX_INITIALIZER;
+static atomic_flag motor = ATOMIC_FLAG_INIT;
 
 static int is_on_disk(int file) {
     char *link = NULL;
@@ -31,12 +31,12 @@ static int is_on_disk(int file) {
 static void spin_up(int file) {
     int error = errno;
     if (access(ASLEEP, F_OK) == 0 && is_on_disk(file)) {
-        pthread_mutex_lock(&motor);
+        while (atomic_flag_test_and_set(&motor)) usleep(10000);
         if (access(ASLEEP, F_OK) == 0) {
             for (unsigned left = 12; left > 0;) left = sleep(left);
             if (unlink(ASLEEP) != 0) abort();
         }
-        pthread_mutex_unlock(&motor);
+        atomic_flag_clear(&motor);
     }
     errno = error;
 }
