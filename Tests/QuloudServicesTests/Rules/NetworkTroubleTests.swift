@@ -52,8 +52,9 @@ import Testing
         DrillRequest.name: { home, _, _ in try await home.perform(DrillRequest()).loss },
         RehearsalRequest.name: { home, _, _ in
             let reports = try await home.perform(RehearsalRequest())
-            #expect(reports.map(\.outcome) == [.passed], "\(reports)")
-            return nil
+            let report = try #require(reports.first)
+            #expect(report.outcome == .passed || report.outcome == .skipped, "\(report)")
+            return report.problem.map { Failure(.failed, $0) }
         },
         HealRequest.name: { home, _, _ in
             try await home.perform(HealRequest())
@@ -135,7 +136,7 @@ import Testing
     private static let builtOnOthers = [
         ImportSnapshotRequest.name, ExportRequest.name, CardAuditRequest.name, AddDelegateRequest.name,
         RevokeDelegateRequest.name, LeaveRequest.name, EntryStatusRequest.name, EjectStoreRequest.name,
-        UndoableRestoreRequest.name, RestoreChangesRequest.name, SpareStrangersRequest.name,
+        UndoableRestoreRequest.name, RestoreChangesRequest.name, SpareStrangersRequest.name, OverwriteRequest.name,
     ]
 
     @Test func everyOperationHasARow() {

@@ -20,8 +20,7 @@ extension OwnerService {
             guard context.settings.hasBroker, context.broker.problem == nil else { return "the broker is unreachable" }
             let backups = try await recoverability(without: context.stores.ids).backups
             guard !backups.isEmpty else { return "there is no complete snapshot" }
-            return backups.allSatisfy { $0.spareHolders >= 0 }
-                ? nil : "the holders that are online do not have all of the latest backups"
+            return backups.allSatisfy { $0.spareHolders >= 0 } ? nil : try await shortageAtHolders()
         }
         guard let known = context.stores[id] else { return "the store was removed" }
         guard known.ejectedAt == nil else { return "\(target.name) was ejected" }
@@ -30,6 +29,13 @@ extension OwnerService {
         guard try await context.storesWithNewestHead().contains(id) else { return "it is not up to date" }
         let isComplete = try await recoverability().backups.contains { $0.stores?.contains(target.name) == true }
         return isComplete ? nil : "it has no complete snapshot"
+    }
+
+    private func shortageAtHolders() async throws -> String {
+        let states = HolderStates(try await context.catalog.summary(), in: context)
+        let names = states.offline.subtracting(context.stores.ids).map(await peerNaming()).sorted()
+        let text = "the holders that are available do not have all of the latest backups"
+        return names.isEmpty ? text : "\(text) (unavailable: \(names.joined(separator: ", ")))"
     }
 
     /// What the catalog counts on now.
