@@ -184,7 +184,7 @@ import Testing
                 } throws: { error in
                     guard let failure = error as? Failure else { return false }
                     return failure.message.contains(directory.catalog)
-                        && failure.hint?.contains("quloud recover") == true
+                        && failure.hint?.contains("quloud fix catalog") == true
                 }
             }
             let after = try FileDescriptor.open(Array(directory.catalog.utf8), O_RDONLY).read(at: 0, count: 64 << 20)
