@@ -137,6 +137,16 @@ package enum QuloudNode {
     package static func perform<Wanted: Operation>(
         _ operation: Wanted, configuration: Configuration, logger: Logger, emit: @escaping Emit
     ) async throws -> Wanted.Report {
+        do {
+            return try await carryOut(operation, configuration: configuration, logger: logger, emit: emit)
+        } catch let failure as Failure {
+            throw RescuedNode.explaining(failure, on: configuration)
+        }
+    }
+
+    private static func carryOut<Wanted: Operation>(
+        _ operation: Wanted, configuration: Configuration, logger: Logger, emit: @escaping Emit
+    ) async throws -> Wanted.Report {
         try await explainedOnceReady {
             let directory = configuration.directory
             try directory.requireNode()

@@ -27,6 +27,12 @@ enum RescuedNode {
         return hasOwnBroker && !configuration.runsSharedBroker && !configuration.directory.hasJoined
     }
 
+    /// A history that awaits members cannot hear them without a broker, so joining comes before giving them up.
+    static func explaining(_ failure: Failure, on configuration: Configuration) -> Failure {
+        guard failure.kind == .history, isHere(configuration) else { return failure }
+        return Failure(.fabricUnreachable, [problem] + failure.messages, hint: remedy)
+    }
+
     /// Replaces the usual hint for an unreachable broker where `noBroker` is the cause.
     static func explaining(_ failure: Failure) -> Failure {
         guard failure.kind == .fabricUnreachable, failure.message.firstRange(of: noBroker.description) != nil
