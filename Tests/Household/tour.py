@@ -445,6 +445,8 @@ class Tour:
     def the_words_are_shown_split_and_joined(self):
         shown = self._asks_for_words("quloud key show").ends().text
         expect(readme.words_in(shown) == self.words, "the words are those that join showed")
+        sheet = self.sudo("quloud key sheet").text
+        expect(" ".join(self.words[:3]) not in " ".join(sheet.split()), "the recovery sheet does not have them")
         splitting = self._asks_for_words("quloud key split --need 2 --of 3")
         for number in 1, 2, 3:
             shown = splitting.shows(rf"(?s)Recovery share {number} of 3(.*?)press Enter[^:]*: ")[1]
