@@ -142,7 +142,7 @@ def the_clock_is_eleven_months_ahead_for_a_night(home):
     home.await_scheduled_backups()
     misdated = [one["id"] for one in home.nas.json("quloud snapshots") if one["createdAt"] > home.clock.now + DAY * 1000]
     home.nas.sudo(f"quloud forget {' '.join(misdated)}")
-    home.drill()
+    home.nights_pass(1)
     home.await_green()
 
 
