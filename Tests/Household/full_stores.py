@@ -88,9 +88,10 @@ def story(internet):
         cloud.serve(laptop)
         laptop.sudo(f"quloud stores add cloud s3://{BUCKET}/nas {cloud.options}")
         kept = back_up(laptop, "/srv/letters", 10_000)
-        old = back_up(laptop, "/srv/old", 20 * MB)
+        # Several packs: one that also has a chunk of the node's own records stays until the bucket takes writes again.
+        old = back_up(laptop, "/srv/old", 90 * MB)
         # Below what the bucket holds, so it takes not even a catalog head.
-        cloud.server.admin(f"bucket set-quotas --max-size {19 * MB} {BUCKET}")
+        cloud.server.admin(f"bucket set-quotas --max-size {89 * MB} {BUCKET}")
         write(laptop, "/srv/new/file", 3 * MB)
         refused = laptop.sudo("quloud backup /srv/new", 3)
         laptop.sudo(f"quloud forget {old}")
