@@ -85,10 +85,10 @@ def exercise(nodes):
     shutil.rmtree(member.folder)
     nodes[1] = admit(host, "anna-again", member.program, member.words).start()
     restores(nodes[1], files_of(member))
-    recover_host(host, nodes[1:])
+    recover_host(host, nodes[1:], member)
 
 
-def recover_host(lost, others):
+def recover_host(lost, others, destroyed):
     lost.stop()
     shutil.rmtree(lost.folder)
     host = Node(os.path.dirname(lost.folder), lost.name, lost.program)
@@ -108,6 +108,9 @@ def recover_host(lost, others):
         recovery.result()
     fabric.modest(host)
     host.start()
+    if host.program == NEW:
+        # Its machine had the host's backups too, and will never answer.
+        host.one("recover", "--without", destroyed.name)
     until("the members are back", lambda: host.run("heal").returncode == 0)
     restores(host, files_of(lost))
 
