@@ -30,6 +30,7 @@ import Testing
         #expect(run.output.contains("every invariant held"))
         let reached = run.output.components(separatedBy: "not reached:")[0]
         #expect(reached.contains("links: chunk taken from the owner"), "\(run.output)")
+        #expect(reached.contains("backup: files rebundled"), "\(run.output)")
     }
 
     #if DEBUG

@@ -29,6 +29,11 @@ package struct BackupProgress: Sendable, Equatable {
     /// Bytes of files seen, read or known to be unchanged.
     package var bytes: Int64 = 0
     package var readBytes: Int64 = 0
+    /// Of those, the bytes of bundled files that are new or have other content.
+    package var changedSmallBytes: Int64 = 0
+    /// Unchanged files that went from a mostly dead bundle into a new one. They do not count as read.
+    package var movedFiles = 0
+    package var movedBytes: Int64 = 0
     /// Bytes of content on as many nodes as are wanted, or as can be had: of the bytes above, those that are done with.
     package var securedBytes: Int64 = 0
     /// Bytes of the files that were counted ahead, as far as they are known.

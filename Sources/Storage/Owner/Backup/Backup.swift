@@ -110,6 +110,7 @@ package struct Backup: Sendable {
         let survey = try await BackupSurvey(tree: tree).run(task)
         progress.update { $0.problems += survey.unreadable.count }
         for missing in survey.unreadable { observer(.note(missing.note)) }
+        let rebundling = try await Rebundling(context, of: task, named: survey.named, tree: tree)
         let run = try await PlacingRun(
             context, vault: try await context.vaults.current(task.vault), progress: progress, observer: observer)
         let stage = run.stage
@@ -123,7 +124,7 @@ package struct Backup: Sendable {
         let checkpoints = try await Checkpoints(
             context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn, stop: stop)
         let walk = TreeWalk(
-            context, tree: tree, stage: stage, manifest: manifest, checkpoints: checkpoints,
+            context, tree: tree, stage: stage, manifest: manifest, checkpoints: checkpoints, rebundling: rebundling,
             epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
             progress: progress, note: { [observer] in observer(.note($0)) })
         let look = LookAhead(
@@ -162,6 +163,7 @@ package struct Backup: Sendable {
         }
         if let result = checked.value { report(result, progress) }
         progress.finish()
+        try await rebundling.finish(progress.value)
         return try await publish(
             made, of: task, checked.value, history, checkpoints.log, progress.value, await walk.idleExcludes,
             saved: saved)

@@ -42,23 +42,6 @@ struct FileIntake: Sendable {
     /// For what reads a file without the tree.
     var places: [SourcePlace] = []
 
-    /// - Parameter content: read ahead, with the stamp of the entry before and after.
-    func small(_ entry: SourceEntry, _ content: Result<[UInt8], TreeError>, at path: SystemPath, _ breaks: FileBreak)
-        async throws
-        -> TakenFile
-    {
-        let bytes: [UInt8]
-        switch content {
-        case .success(let read): bytes = read
-        // It is not what was listed: take it as any file, as it is now.
-        case .failure(let error) where error.kind == .changed: return try await large(entry, at: path, breaks)
-        case .failure(let error): throw error
-        }
-        count(bytes.count)
-        let runs = bytes.isEmpty ? [] : [try await bundle.add(bytes, path: path)]
-        return TakenFile(runs: runs, size: Int64(bytes.count), attributes: entry.attributes, stamp: entry.stamp)
-    }
-
     /// - Parameter entry: as it was listed; when the file has changed since, its attributes are looked at again.
     func large(_ entry: SourceEntry, at path: SystemPath, _ breaks: FileBreak) async throws -> TakenFile {
         let file = try await tree.open(path)

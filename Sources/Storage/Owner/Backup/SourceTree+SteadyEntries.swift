@@ -1,6 +1,12 @@
 import QuloudCore
 
 extension SourceTree {
+    /// False also for a path that cannot be looked at.
+    func isGone(_ path: SystemPath) async -> Bool {
+        do throws(TreeError) { _ = try await entry(at: path) } catch { return error.kind == .vanished }
+        return false
+    }
+
     /// Like `entries`, but a name has vanished only when the directory does not list it any more. Programs remove files and make them anew
     /// all the time, journals a hundred times a second: so what is still listed is looked at again.
     func steadyEntries(

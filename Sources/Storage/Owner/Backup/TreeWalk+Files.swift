@@ -34,8 +34,9 @@ extension TreeWalk {
             !(await isWrittenBeside(file, cached)), let segments = try await storedSegments(of: cached)
         {
             links.note(path, read: entry.stamp)
-            add(file, size, segments)
             progress.update { $0.unchangedFiles += 1 }
+            if rebundling.moves(cached), try await move(file, reading: small()) { return nil }
+            add(file, size, segments)
             return nil
         }
         do {
@@ -71,18 +72,13 @@ extension TreeWalk {
             }
             progress.update { $0.countedBytes -= size }
             // Programs delete their temporary files all the time.
-            if error.kind == .vanished, !named.contains(system), await isGone(system) {
+            if error.kind == .vanished, !named.contains(system), await intake.tree.isGone(system) {
                 progress.update { $0.files -= 1 }
             } else {
                 report(system, error.description)
             }
             return false
         }
-    }
-
-    private func isGone(_ path: SystemPath) async -> Bool {
-        do throws(TreeError) { _ = try await intake.tree.entry(at: path) } catch { return error.kind == .vanished }
-        return false
     }
 
     /// Takes what an earlier backup has of a file.
@@ -142,8 +138,13 @@ extension TreeWalk {
         }
         guard file.walkStart == nil || exceptions.streams.contains(system) else { throw LeftToWalk() }
         var breaks = breaks(in: file)
-        if let content { return (try await intake.small(entry, content, at: system, breaks), false) }
-        breaks.earlier = try await earlierProgress(in: file)
+        switch content {
+        case .success(let bytes)?: return (try await addToBundle(bytes, of: file), false)
+        // It is not what was listed: take it as any file, as it is now.
+        case .failure(let error)? where error.kind == .changed: break
+        case .failure(let error)?: throw error
+        case nil: breaks.earlier = try await earlierProgress(in: file)
+        }
         return (try await intake.large(entry, at: system, breaks), false)
     }
 

@@ -19,6 +19,7 @@ actor TreeWalk {
     let exceptions: Exceptions
     let checkpoints: Checkpoints
     let bundle: BundleBuilder
+    let rebundling: Rebundling
     let intake: FileIntake
     /// What is remembered of a file counts if it was sealed in one of these: the epochs of the vault.
     let epochs: Set<EpochID>
@@ -57,7 +58,7 @@ actor TreeWalk {
 
     init(
         _ context: OwnerContext, tree: any SourceTree, stage: SealingStage, manifest: ManifestWriter,
-        checkpoints: Checkpoints,
+        checkpoints: Checkpoints, rebundling: Rebundling,
         epochs: Set<EpochID>, exceptions: Exceptions, progress: ProgressMeter<BackupProgress>,
         note: @escaping @Sendable (Note) -> Void
     ) {
@@ -67,6 +68,7 @@ actor TreeWalk {
         self.tree = tree
         self.manifest = manifest
         self.checkpoints = checkpoints
+        self.rebundling = rebundling
         self.progress = progress
         self.note = note
         self.exceptions = exceptions
@@ -316,6 +318,7 @@ actor TreeWalk {
         volumes = await volumes.including(entries, in: folder.system, of: tree)
         let unchanged = entries.indices.filter {
             exceptions.isUnchanged(entries[$0], in: folder.system, cached[entries[$0].name], on: volumes)
+                && !rebundling.moves(cached[entries[$0].name])
         }
         let contents = SmallFileReader(
             tree: tree, directory: folder.system, entries: entries, sizeMax: context.settings.chunkSizes.bundled,
@@ -380,6 +383,12 @@ actor TreeWalk {
         guard !Task.isCancelled else { return }
         progress.update { $0.problems += 1 }
         if let entry = TreePath(Array(path.dropFirst())) { annex.add(ManifestAnnex.Problem(path: entry, reason: text)) }
+        warn(path, text)
+    }
+
+    /// Unlike `report`, this does not make the snapshot incomplete.
+    func warn(_ path: SystemPath, _ text: String) {
+        guard !Task.isCancelled else { return }
         note(Note(.fileUnread, subject: Self.text(path), text))
     }
 

@@ -26,7 +26,7 @@ package struct ManifestSearch: Sendable {
             guard let first = snapshots.first, let last = snapshots.last else { return }
             var found = Found(entry: entry, first: first, last: last, count: snapshots.count)
             var known = versions.removeValue(forKey: entry.path) ?? []
-            if let place = known.lastIndex(where: { $0.entry == entry }) {
+            if let place = known.lastIndex(where: { $0.entry.isSameVersion(as: entry) }) {
                 let same = known.remove(at: place)
                 (found.first, found.last) = (min(first, same.first), max(last, same.last))
                 found.count += same.count

@@ -34,6 +34,13 @@ package struct SnapshotEntry: Sendable, Equatable {
     /// For a hard link, the first name of the same file.
     package var original: TreePath? { record.path == path ? nil : record.path }
 
+    /// Compares digests, not chunks: a backup may move an unchanged file to another bundle.
+    func isSameVersion(as other: SnapshotEntry) -> Bool {
+        guard path == other.path, original == other.original, kind == other.kind else { return false }
+        guard size == other.size, attributes == other.attributes else { return false }
+        return record.segments.elementsEqual(other.record.segments) { $0.hasContent(of: $1) }
+    }
+
     /// The same file under another name.
     func linked(as name: TreePath) -> SnapshotEntry {
         var link = self

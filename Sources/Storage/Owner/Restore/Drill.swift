@@ -120,7 +120,7 @@ package struct Drill: Sendable {
         guard let cached = try await context.catalog.cached(in: folder).first(where: { $0.name == name }),
             cached.database == nil, let local = try? await tree.open(snapshot.base.appending(file.path)),
             local.stamp.promisesContent(of: cached.stamp), let segments = try? FileContent.decode(cached.content),
-            file.segments.items.allSatisfy(segments.contains)
+            file.segments.items.allSatisfy({ segments.contains(where: $0.hasContent) })
         else { return }
         let comparison = ContentComparison(local)
         for segment in file.size > wholeSizeMax ? file.segments.items : segments where await !comparison.has(segment) {

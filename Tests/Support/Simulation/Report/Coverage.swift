@@ -22,6 +22,7 @@ package enum Coverage {
             + TicketRule.Reason.allCases.map { "ticket left: \($0.rawValue)" } + [
                 "audit: by sums", "audit: from source", "audit: given up", "audit: undecided", "audit: valid",
                 "backup: NoHolders", "backup: catalog too old", "backup: history forked", "backup: not protected",
+                "backup: files rebundled",
                 "backup: protected", "backup: unplaced", "chunk lost for good", "chunk returned", "chunk stored",
                 "chunks of full size over slow lines",
                 "days passed", "fork found by a witness", "log cosigned", "witness: done", "stale checkpoint shown",

@@ -186,6 +186,13 @@ final class Files: Sendable {
         }
     }
 
+    /// Writes or rewrites files that are just small enough for a bundle.
+    func writeNotes(_ numbers: [Int]) {
+        let count = changes
+        for number in numbers { write("/home/\(Self.name) note \(10 + number)", content(1000, by: pages)) }
+        told(changed(since: count))
+    }
+
     private static let database = "/home/\(name) database"
 
     /// Some pages of the database are others, here and there.

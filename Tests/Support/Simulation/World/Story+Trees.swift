@@ -90,6 +90,15 @@ extension Story {
         if let done, world.trees({ $0.chance(0.5) }) { await restore(done.snapshot) }
     }
 
+    /// Leaves some bundles mostly dead, so that the last of these backups, or a later one, moves their survivors.
+    func ageBundles() async {
+        for numbers in [Array(0..<24), (0..<16).filter { $0 % 4 != 0 }, []] {
+            guard !needsRecovery else { return }
+            files.writeNotes(numbers)
+            await backup(owner)
+        }
+    }
+
     /// What can never be saved is named and counted; and one thing that goes wrong is one problem.
     func check(_ done: BackupResult, _ notes: Notes, despite trouble: TreeTrouble) {
         guard case .broken(let path) = trouble else { return }

@@ -111,6 +111,7 @@ final class Story: Sendable {
             await act()
             if world.trees({ $0.chance(0.2) }) { await treeTrouble() }
             if world.events({ $0.chance(0.3) }) { await writeEvents() }
+            if number == 0, world.seed % 3 == 1 { await ageBundles() }
             await playLinkEpisodes(after: number)
             if number == world.profile.actions / 2, world.profile.hasVigil { await vigil() }
             world.oracle.checkPromises()
@@ -240,6 +241,7 @@ final class Story: Sendable {
             done, before, blurred: files.changed(since: changesBefore), sequence: sequence ?? 0,
             unreadable: trouble?.path, said: notes)
         world.tally.state(done.isProtected ? "backup: protected" : "backup: not protected")
+        world.tally.state("backup: files rebundled", done.progress.movedFiles)
         await noteNeeds(of: done.snapshot, owner)
         if done.isProtected { await checkProtected(done, owner) }
         if owner === self.owner, world.plot({ $0.chance(0.4) }), !world.isQuiet { await keepDisk() }

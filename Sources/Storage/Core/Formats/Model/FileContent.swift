@@ -16,11 +16,17 @@ package struct Segment: Sendable, Equatable {
         self.chunkOffset = chunkOffset
         self.digest = digest
     }
+
+    /// Whether both have the same bytes at the same place of a file, in whichever chunks.
+    package func hasContent(of other: Segment) -> Bool {
+        fileOffset == other.fileOffset && length == other.length && digest == other.digest
+    }
 }
 
 /// The encoding of segments, the same in manifests and in the owner's cache of files.
 package enum FileContent {
-    static let segmentCount = 8 + 4 + WireWriter.refCount + 4 + 32
+    /// Bytes of a segment.
+    package static let segmentCount = 8 + 4 + WireWriter.refCount + 4 + 32
 
     package static func encode(_ segments: [Segment]) -> [UInt8] {
         var writer = WireWriter(capacity: segments.count * segmentCount)

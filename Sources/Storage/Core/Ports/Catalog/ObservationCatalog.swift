@@ -1,7 +1,7 @@
 /// What an owner has observed of a series, and must not forget when its node restarts.
 package enum ObservationKind: String, Sendable, CaseIterable {
     case source, drill, failure, unfinished, fileProgress, fullAudit, store, recovery, loss, check, rehearsal
-    case savedFiles
+    case savedFiles, rebundling
 }
 
 /// Small records that stay on this machine. A recovery starts without any.

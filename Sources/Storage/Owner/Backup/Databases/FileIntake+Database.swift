@@ -25,9 +25,8 @@ extension FileIntake {
             let warning = try await copy.check()
             let bytes = try await copy.file.read(at: 0, count: Int(size))
             count(bytes.count)
-            taken = TakenFile(
-                runs: [try await bundle.add(bytes, path: path)], size: size, attributes: entry.attributes,
-                stamp: entry.stamp, note: warning)
+            let run = try await bundle.add(bytes, digest: SHA256.tree(bytes), path: path, lifespan: .long)
+            taken = TakenFile(runs: [run], size: size, attributes: entry.attributes, stamp: entry.stamp, note: warning)
             taken.database = DatabaseTraces(
                 digest: SHA256.hash(bytes), pages: PageHashes(pageSize: copy.pageSize, size: 0))
         } else {
