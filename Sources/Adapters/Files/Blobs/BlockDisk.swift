@@ -47,6 +47,9 @@ package enum BlockDisk {
         return disk(of: source) == nil
     }
 
+    /// Whether the kernel has a device such as "/dev/sda1".
+    static func isAttached(_ source: String) -> Bool { disk(of: source) != nil }
+
     /// Changes whenever a medium is attached, even as the same device; nil before Linux 5.15.
     static func attachment(of source: String) -> UInt64? {
         guard let disk = disk(of: source),

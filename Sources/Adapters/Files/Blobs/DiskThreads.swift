@@ -15,9 +15,11 @@ struct DiskThreads: Sendable {
     }
 
     /// The same threads, for calls that change the disk.
-    var forWrites: DiskThreads {
+    var forWrites: DiskThreads { with(.write) }
+
+    func with(_ access: DiskWatchdog.Access) -> DiskThreads {
         var threads = self
-        threads.access = .write
+        threads.access = access
         return threads
     }
 

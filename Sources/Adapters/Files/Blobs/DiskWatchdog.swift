@@ -11,7 +11,11 @@ import Synchronization
 ///
 /// While the oldest call is a write, only writes count as progress: a frozen file system goes on reading.
 package final class DiskWatchdog: Sendable {
-    package enum Access: Sendable { case read, write }
+    package enum Access: Sendable {
+        case read, write
+        /// Reads only which store is there, and its state.
+        case look
+    }
 
     /// How many requests a device has completed.
     package struct Requests: Sendable, Equatable {
@@ -41,6 +45,7 @@ package final class DiskWatchdog: Sendable {
 
     private struct State {
         var lastID = 0
+        var uses = 0
         /// The oldest first.
         var running: [Int] = []
         var writing: Set<Int> = []
@@ -72,11 +77,15 @@ package final class DiskWatchdog: Sendable {
 
     package init(_ place: String, time: any TimeSource) { (self.place, self.time) = (place, time) }
 
+    /// How many calls other than looks have been made.
+    var uses: Int { state.withLock(\.uses) }
+
     /// - Parameter start: must not block.
     package func run<Value: Sendable>(_ access: Access = .read, _ start: (Call<Value>) -> Void)
         async throws(BlobStoreError) -> Value
     {
         let id = state.withLock { state in
+            if access != .look { state.uses += 1 }
             state.lastID += 1
             return state.lastID
         }

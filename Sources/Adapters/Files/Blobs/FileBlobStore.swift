@@ -4,7 +4,7 @@ import QuloudSystem
 import Synchronization
 
 /// Packs as files in 256 directories. The caller keeps other processes away (`DirectoryLock`).
-package final class FileBlobStore: BlobStore {
+package final class FileBlobStore: BlobStore, SleepingDisk {
     /// What holds the store.
     package let fileSystem: FileSystemKind
     package let id: StoreID
@@ -15,6 +15,7 @@ package final class FileBlobStore: BlobStore {
     let staging: DiskThreads
     let writing: DiskThreads
     let reading: DiskThreads
+    private let activity: DiskActivity?
     private let directory: SystemPath
     private var text: String { directory.text }
     private let fault = Mutex<String?>(nil)
@@ -27,6 +28,7 @@ package final class FileBlobStore: BlobStore {
         staging = DiskThreads("quloud.blobs.stage", width: 4, watchdog: watchdog, runner: runner).forWrites
         writing = DiskThreads("quloud.blobs.write", width: 8, watchdog: watchdog, runner: runner).forWrites
         reading = DiskThreads("quloud.blobs.read", width: 4, watchdog: watchdog, runner: runner)
+        activity = watchdog.map { DiskActivity(of: [directory], under: $0) }
         id = layout.id
         directories = DiskResource(layout, closingOn: closing ?? writing)
         self.calls = calls
@@ -113,6 +115,8 @@ package final class FileBlobStore: BlobStore {
     private static func reason(_ error: Errno) -> String {
         error.code == EMEDIUMTYPE ? "its \"format\" file is damaged or was written by another version" : "\(error)"
     }
+
+    package func activityStamp() async -> Int? { await activity?.stamp() }
 
     package var appends: Bool { true }
 
@@ -208,7 +212,8 @@ package final class FileBlobStore: BlobStore {
 
     package func room() async throws(BlobStoreError) -> DiskRoom {
         try refuseIfDegraded()
-        return try await reading.run { () throws(BlobStoreError) in
+        return try await reading.with(.look).run { () throws(BlobStoreError) in
+            self.activity?.watch()
             try self.requirePresent()
             do throws(Errno) {
                 let room = try self.layout.root.room()

@@ -6,7 +6,7 @@ import Synchronization
 
 /// An own store in a folder of a disk that may come and go. Only `create` makes its folder, so an empty mount point is
 /// never written to.
-package final class DiskMedium: StoreMedium {
+package final class DiskMedium: StoreMedium, SleepingDisk {
     /// Where the parts of a store are.
     struct Layout: Sendable, Equatable {
         let folder: String
@@ -24,6 +24,7 @@ package final class DiskMedium: StoreMedium {
         let watchdog: DiskWatchdog
         /// One at a time, so that a call also waits for the directories that were closed before it.
         let threads: DiskThreads
+        let activity: DiskActivity
         let realFolder = Latest<String?>(nil)
     }
 
@@ -43,7 +44,11 @@ package final class DiskMedium: StoreMedium {
         access = Self.accesses.withLock { accesses in
             if let known = accesses[place] { return known }
             let watchdog = DiskWatchdog(place, time: time)
-            let new = Access(watchdog: watchdog, threads: DiskThreads("quloud.store", width: 1, watchdog: watchdog))
+            // Wherever `find` looks.
+            let folders = ["", "/\(Self.folderName)", "/quloud", "/quloud/blobs"].map { SystemPath((place + $0).utf8) }
+            let new = Access(
+                watchdog: watchdog, threads: DiskThreads("quloud.store", width: 1, watchdog: watchdog),
+                activity: DiskActivity(of: folders, under: watchdog))
             accesses[place] = new
             return new
         }
@@ -64,10 +69,13 @@ package final class DiskMedium: StoreMedium {
             ?? "\(place)/\(Self.folderName)"
     }
 
+    package func activityStamp() async -> Int? { await access.activity.stamp() }
+
     package func identity() async throws(BlobStoreError) -> NodeID? {
         // An earlier medium may have left a call behind.
         if layout.withLock({ $0 == nil }) { try? await delay.wait { $0?.cause != .busy } }
-        return try await run("look for a store in") { [self] () throws(Errno) in
+        return try await run("look for a store in", .look) { [self] () throws(Errno) in
+            access.activity.watch()
             guard let found = try find() else { return nil }
             let first = layout.withLock { known in
                 known = known ?? found
@@ -82,7 +90,7 @@ package final class DiskMedium: StoreMedium {
     }
 
     package func fileSystemID() async throws(BlobStoreError) -> String? {
-        try await run("identify the file system in") { [place] () throws(Errno) in try FileSystemID.at(place) }
+        try await run("identify the file system in", .look) { [place] () throws(Errno) in try FileSystemID.at(place) }
     }
 
     /// Runs other blocking work on the disk under its deadline.
@@ -98,7 +106,7 @@ package final class DiskMedium: StoreMedium {
 
     package func writeObstacle() async -> String? {
         do {
-            return try await access.threads.run { [folder] in
+            return try await access.threads.with(.look).run { [folder] in
                 guard faccessat(AT_FDCWD, folder, W_OK | X_OK, AT_EACCESS) != 0 else { return nil }
                 switch errno {
                 case EROFS: return "\(folder) \(WriteObstacle.readOnlyMount)"
@@ -142,7 +150,7 @@ package final class DiskMedium: StoreMedium {
     }
 
     package func room() async throws(BlobStoreError) -> DiskRoom? {
-        try await run("measure the free space in") { [place] () throws(Errno) in
+        try await run("measure the free space in", .look) { [place] () throws(Errno) in
             let room = try FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY).room()
             return DiskRoom(freeBytes: room.free, totalBytes: room.total)
         }
@@ -201,8 +209,7 @@ package final class DiskMedium: StoreMedium {
     private func run<Value: Sendable>(
         _ verb: String, _ kind: DiskWatchdog.Access = .read, _ body: @escaping @Sendable () throws(Errno) -> Value
     ) async throws(BlobStoreError) -> Value {
-        let threads = kind == .write ? access.threads.forWrites : access.threads
-        return try await threads.run { [place] () throws(BlobStoreError) in
+        try await access.threads.with(kind).run { [place] () throws(BlobStoreError) in
             do throws(Errno) { return try body() } catch {
                 let kind: BlobStoreError.Kind = error.isFull ? .full : error.code == EFBIG ? .tooLarge : .failed
                 let reason =

@@ -33,14 +33,16 @@ struct StrangerStore: Sendable {
     }
 
     /// Nothing in them says whose machine this is.
-    /// - Parameter friendsBytes: what friends have stored on this node.
-    func settings(friendsBytes: Int64) -> HolderSettings {
+    /// - Parameters:
+    ///   - friendsBytes: what friends have stored on this node.
+    ///   - sharesDisk: from `sharesDiskWithFriends`.
+    func settings(friendsBytes: Int64, sharesDisk: Bool) -> HolderSettings {
         var anonymous = Configuration()
         anonymous.holder = holder
         anonymous.node.dailyHour = configuration.node.dailyHour
         var settings = HolderSettings(anonymous)
         settings.isForStrangers = true
-        if sharesDiskWithFriends {
+        if sharesDisk, hasFriendsOnDisk {
             settings.reserveFreeBytes += max(0, Int64(configuration.holder.capacity) - friendsBytes)
         }
         return settings
@@ -92,9 +94,12 @@ struct StrangerStore: Sendable {
         return offer
     }
 
+    private var hasFriendsOnDisk: Bool { configuration.holder.enabled && configuration.holder.store.isEmpty }
+
     /// True when in doubt. Subvolumes of one pool have different device numbers, but the same free space.
-    private var sharesDiskWithFriends: Bool {
-        guard configuration.holder.enabled, configuration.holder.store.isEmpty else { return false }
+    /// Touches both disks.
+    func sharesDiskWithFriends() -> Bool {
+        guard hasFriendsOnDisk else { return false }
         let free = [blobs, configuration.directory.blobs(configuration.holder)].compactMap {
             try? FileDescriptor.open(Array($0.utf8), O_RDONLY | O_DIRECTORY).room().free
         }

@@ -56,7 +56,8 @@ struct StrangerStoreComponent: Component {
             HolderContext(
                 keys: alias, index: index, heads: medium.heads, blobs: medium.blobs,
                 fabric: network.strangers.holder.slot,
-                time: time, entropy: SystemEntropy(), settings: store.settings(friendsBytes: used),
+                time: time, entropy: SystemEntropy(),
+                settings: store.settings(friendsBytes: used, sharesDisk: store.sharesDiskWithFriends()),
                 isOwn: { await own.contains($0) }, limits: network.limitsWithoutLinks, departure: departure,
                 quotaGroups: QuotaGroups(lookup: quotaGroup), note: environment.logger.noting)
         }
@@ -64,6 +65,9 @@ struct StrangerStoreComponent: Component {
 
     /// Follows the space that friends may still claim, and returns once the strangers' notice is over.
     private func awaitEnd(of context: HolderContext) async throws {
+        // Asked again only for another run of the friends' holder, so that the disks may sleep.
+        weak var comparedWith: HolderContext?
+        var sharesDisk: Bool?
         while true {
             if let end = context.departure.end {
                 let usage = try await context.index.usage()
@@ -75,8 +79,13 @@ struct StrangerStoreComponent: Component {
             let changes = environment.configuration.changes()
             _ = try await context.time.limit(.seconds(60)) { await changes.first { true } }
             try Task.checkCancellation()
-            context.liveSettings.set(
-                StrangerStore(environment.configuration.value).settings(friendsBytes: await friendsBytes()))
+            let store = StrangerStore(environment.configuration.value)
+            if let current = friends.value?.context, current !== comparedWith {
+                (comparedWith, sharesDisk) = (current, nil)
+            }
+            let shares = sharesDisk ?? store.sharesDiskWithFriends()
+            sharesDisk = shares
+            context.liveSettings.set(store.settings(friendsBytes: await friendsBytes(), sharesDisk: shares))
         }
     }
 

@@ -28,9 +28,9 @@ struct Admission {
         self.context = context
         // The promises first: what becomes a holding in between is counted twice rather than not at all.
         earlier = context.promised.bytes
-        space = try await context.space()
+        space = try await context.space(wakesDisk: true)
         if let balance = space?.balance, balance < HolderContext.scarceSpace, await context.emptyTrashEarly() {
-            space = try await context.space()
+            space = try await context.space(wakesDisk: true)
         }
         usage = try await context.index.usageByMember()
     }

@@ -14,7 +14,8 @@ extension HolderContext {
     /// reason.
     func balance() async throws -> Int64? { try await space()?.balance }
 
-    func space() async throws -> StoreSpace? {
+    /// - Parameter wakesDisk: false is content with what a sleeping disk said last.
+    func space(wakesDisk: Bool = false) async throws -> StoreSpace? {
         guard await index.takesChanges else {
             watch.gaveUp("the index is read-only after a failed write")
             return nil
@@ -23,8 +24,7 @@ extension HolderContext {
         let usage = try await index.usage()
         let used = usage.storedBytes + settings.overhead(of: usage.chunks)
         do throws(BlobStoreError) {
-            let disk = try await blobs.room().freeBytes
-            watch.isPresent()
+            let disk = try await diskFreeBytes(wakesDisk: wakesDisk)
             guard watch.problem == nil, departure.end == nil else { return nil }
             return StoreSpace(
                 capacityLeft: settings.capacityBytes - used, diskFree: disk, reserve: settings.reserveFreeBytes)
@@ -40,6 +40,21 @@ extension HolderContext {
             }
             return nil
         }
+    }
+
+    private func diskFreeBytes(wakesDisk: Bool) async throws(BlobStoreError) -> Int64 {
+        // Nothing but measuring shows that a store is well again, or that other programs have made room.
+        if !wakesDisk, watch.problem == nil, let disk = blobs as? any SleepingDisk,
+            let free = await lastRoom.freeBytes(whileAsleep: disk, hour: settings.dailyHour, time),
+            free - settings.reserveFreeBytes >= Self.headroom
+        {
+            return free
+        }
+        lastRoom.keep(nil)
+        let free = try await blobs.room().freeBytes
+        lastRoom.keep(free)
+        watch.isPresent()
+        return free
     }
 
     /// The bytes that `Admission` would still take, in all and from one member. What it would delete counts as free.

@@ -36,6 +36,7 @@ package final class HolderContext: Sendable {
     let localOwner: (any LocalOwner)?
     let promised = PromisedRoom()
     package let changes = HoldingLocks()
+    let lastRoom = LastRoom()
     let openPacks = OpenPacks()
     let proofReads = ProofReads()
     let members = MemberWatch()

@@ -29,6 +29,7 @@ actor StoreSocket {
     /// A holder has found most packs missing, and the store has not been listed since.
     private var missesPacks = false
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
+    private var sleep = SleepRule()
     private nonisolated let looks = Latest(Looks())
 
     private static let diskPause: Duration = .seconds(2)
@@ -53,11 +54,13 @@ actor StoreSocket {
     }
 
     /// Runs until cancelled.
-    /// - Parameter polls: also looks without being asked.
+    /// - Parameter polls: also looks without being asked, unless that would keep a disk from sleeping.
     func run(polls: Bool) async {
         var pause = Duration.zero
         while await awaitReason(within: polls ? pause : nil) {
             let number = looks.value.asked
+            if number > looks.value.done { sleep.wake(at: context.time.uptime) }
+            if polls, await mayLeaveAsleep(), number <= looks.value.done { continue }
             pause = await look()
             looks.update { ($0.done, $0.isStalled) = (max($0.done, number), false) }
         }
@@ -70,6 +73,27 @@ actor StoreSocket {
         let asked: @Sendable () async throws -> Void = { [looks] in try await looks.wait { $0.asked > $0.done } }
         if let pause { _ = try? await context.time.limit(pause, asked) } else { try? await asked() }
         return !Task.isCancelled
+    }
+
+    private func mayLeaveAsleep() async -> Bool {
+        guard !site.isBucket, let disk = (medium ?? (try? opener.ports.medium(site))) as? any SleepingDisk else {
+            return false
+        }
+        let stamp = await disk.activityStamp()
+        let time = context.time
+        let mayLook = sleep.mayLook(stamp: stamp, hour: context.settings.dailyHour, now: time.now, uptime: time.uptime)
+        return !mayLook && isSettled
+    }
+
+    /// Whether another look could only find what the last one did, unless the kernel reports a change.
+    private var isSettled: Bool {
+        guard let known = context.stores[id], !known.isInUse, lastFailure == nil, open?.context.watch.problem == nil
+        else { return false }
+        if let ejectedAt = known.ejectedAt, context.time.uptime - ejectedAt >= Self.ejectedFor { return false }
+        switch status.state {
+        case .ready, .away, .emptied, .readOnly: return true
+        case .busy, .unresponsive, .full, .refused: return false
+        }
     }
 
     /// Returns the pause until the next look.

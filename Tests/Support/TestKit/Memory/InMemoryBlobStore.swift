@@ -2,7 +2,7 @@ package import QuloudCore
 import Synchronization
 
 /// A blob store that forgets everything with the process. Tests can address the blobs in it by their holding keys.
-package final class InMemoryBlobStore: BlobStore {
+package final class InMemoryBlobStore: BlobStore, SleepingDisk {
     private struct File {
         /// What was written, by offset. The rest reads as zeros.
         var writes: [Int64: [UInt8]] = [:]
@@ -48,6 +48,10 @@ package final class InMemoryBlobStore: BlobStore {
     private let state = Mutex(State())
     private let totalBytes: Int64
     package let appends: Bool
+    /// Set by a test that lets the disk sleep.
+    package let stamp = Latest<Int?>(nil)
+    /// How often its room was asked for.
+    package let measurements = Latest(0)
     /// Makes writes slow, or has them hang.
     package let beforeCommit = Latest<@Sendable () async -> Void>({})
 
@@ -142,8 +146,11 @@ package final class InMemoryBlobStore: BlobStore {
         try present { state in if state.files.removeValue(forKey: pack) != nil { state.quarantined.insert(pack) } }
     }
 
+    package func activityStamp() -> Int? { stamp.value }
+
     package func room() async throws(BlobStoreError) -> DiskRoom {
-        try present { (state) throws(BlobStoreError) in
+        measurements.update { $0 += 1 }
+        return try present { (state) throws(BlobStoreError) in
             guard !state.isDegraded else { throw Self.degraded }
             return DiskRoom(freeBytes: max(totalBytes - state.used, 0), totalBytes: totalBytes)
         }

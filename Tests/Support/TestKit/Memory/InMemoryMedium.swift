@@ -51,7 +51,7 @@ package final class InMemoryStorePlace: Sendable {
     package func medium() -> any StoreMedium { isBucket ? InMemoryBucket(self) : InMemoryMedium(self) }
 }
 
-private class InMemoryMedium: StoreMedium, @unchecked Sendable {
+private class InMemoryMedium: StoreMedium, SleepingDisk, @unchecked Sendable {
     // SAFETY: immutable, and not final only for the sake of its one subclass.
     let place: InMemoryStorePlace
     let delay = Latest<BlobStoreError?>(nil)
@@ -60,6 +60,8 @@ private class InMemoryMedium: StoreMedium, @unchecked Sendable {
     init(_ place: InMemoryStorePlace) { (self.place, mount) = (place, place.content.mount) }
 
     var blobs: any BlobStore { place.blobs }
+
+    func activityStamp() -> Int? { place.blobs.stamp.value }
 
     func identity() throws(BlobStoreError) -> NodeID? {
         if place.isBucket { return try present().id }

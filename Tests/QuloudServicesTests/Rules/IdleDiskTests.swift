@@ -1,0 +1,132 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudTestKit
+import QuloudTestTraits
+import Testing
+
+@testable import QuloudHolder
+@testable import QuloudOwner
+@testable import QuloudServices
+
+/// An idle node leaves its disks alone, and still learns what happens to them.
+@Suite(.virtualTime) struct IdleDiskTests {
+    private static let settling = SleepRule.awakeFor * 2
+
+    private func hourInHalfADay(_ home: Home) -> DailyHour {
+        DailyHour(start: .milliseconds((home.time.now.milliseconds + 43_200_000) % 86_400_000))
+    }
+
+    /// A daemon with an own disk, some time after a backup.
+    private func withIdleDisk(_ body: (Home, InMemoryStorePlace, OwnerService) async throws -> Void) async throws {
+        try await Home.with(holders: 0) { home in
+            (home.settings.isAlone, home.settings.dailyHour) = (true, hourInHalfADay(home))
+            let place = InMemoryStorePlace()
+            let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
+            let store = OwnStore("usb", id: try NodeKeys(secret: secret).id, at: StoreSite("/mnt/usb"))
+            let owner = try await home.node().owner()
+            let key = try StoreKeyFile(.init(secret: secret, name: "usb"), for: owner.context.keys)
+            place.change { ($0.id, $0.files) = (store.id, [StoreKeyFile.name: key.bytes]) }
+            place.blobs.stamp.set(0)
+            let index = InMemoryChunkIndex()
+            let ports = StorePorts { _ in
+                place.medium()
+            } openIndex: { _ in
+                StoreIndex(index, try await index.usage().chunks == 0 ? .new : .whole, complete: {}, close: { _ in })
+            } keepIndexes: { _ in
+            } sharesDisk: { _ in
+                false
+            }
+            let keeper = StoreKeeper(owner.context, ports: ports, isDaemon: true, mayWrite: true) { _ in }
+            try await keeper.configure([store])
+            try await home.backUp()
+            try await home.time.sleep(for: Self.settling)
+            place.blobs.measurements.set(0)
+            try await body(home, place, owner)
+            await keeper.close()
+        }
+    }
+
+    /// A member's holder, some time after a backup.
+    private func withIdleHolder(_ body: (Home, Home.Holder) async throws -> Void) async throws {
+        try await Home.with(holders: 0) { home in
+            try await home.addHolder { $0.dailyHour = hourInHalfADay(home) }
+            let holder = home.holders[0]
+            holder.blobs.stamp.set(0)
+            try await home.backUp()
+            try await home.time.sleep(for: Self.settling)
+            holder.blobs.measurements.set(0)
+            try await body(home, holder)
+        }
+    }
+
+    @Test func anOwnDiskIsLeftAloneForAnHour() async throws {
+        try await withIdleDisk { home, place, owner in
+            try await home.time.sleep(for: .seconds(3600))
+            #expect(try await owner.storeStatuses()?.first?.state == .attached)
+            #expect(place.blobs.measurements.value == 0)
+        }
+    }
+
+    @Test(arguments: ["kernel", "daily hour", "command"])
+    func anEmptiedDiskIsFound(by occasion: String) async throws {
+        try await withIdleDisk { home, place, owner in
+            place.change { $0.id = nil }
+            try await home.time.sleep(for: .seconds(10))
+            #expect(owner.context.stores.all.first?.status.state == .ready)
+            switch occasion {
+            case "kernel": place.blobs.stamp.set(1)
+            case "daily hour": home.time.live(Home.day / 2)
+            default: try await home.perform(StoresRequest())
+            }
+            try await home.time.sleep(for: .seconds(3))
+            #expect(owner.context.stores.all.first?.status.state == .emptied)
+        }
+    }
+
+    @Test func anEjectedDiskIsTakenBackAfterAnHour() async throws {
+        try await withIdleDisk { home, _, owner in
+            #expect(try await home.perform(EjectStoreRequest("usb")).state == .ejected)
+            try await home.time.sleep(for: .seconds(3610))
+            #expect(try await owner.storeStatuses()?.first?.state == .attached)
+        }
+    }
+
+    @Test func aHolderAnswersFromMemoryForAnHour() async throws {
+        try await withIdleHolder { home, holder in
+            for _ in 0..<6 {
+                try await home.time.sleep(for: .seconds(600))
+                try await home.lookAround()
+                #expect(try await holder.service.context.freeBytes() > 0)
+            }
+            #expect(holder.blobs.measurements.value == 0)
+        }
+    }
+
+    @Test(arguments: ["kernel", "daily hour", "chunk"])
+    func aHolderMissesItsVolume(after occasion: String) async throws {
+        try await withIdleHolder { home, holder in
+            let context = holder.service.context
+            holder.blobs.setAbsent(true)
+            #expect(try await context.freeBytes() > 0)
+            switch occasion {
+            case "kernel": holder.blobs.stamp.set(1)
+            case "daily hour": home.time.live(Home.day / 2)
+            default: _ = try await Admission.turn(in: context) { _ in }
+            }
+            #expect(try await context.freeBytes() == 0)
+            #expect(context.watch.fault == .absent)
+            try await home.time.sleep(for: Self.settling)
+            holder.blobs.setAbsent(false)
+            #expect(try await context.freeBytes() > 0)
+        }
+    }
+
+    @Test func aFullDiskIsMeasuredUntilItHasRoom() async throws {
+        try await withIdleHolder { _, holder in
+            let context = holder.service.context
+            context.liveSettings.update { $0.reserveFreeBytes = 1 << 40 }
+            #expect(try await context.freeBytes() == 0)
+            #expect(holder.blobs.measurements.value == 1)
+        }
+    }
+}
