@@ -12,15 +12,14 @@ import Testing
     private let gate = ByteGate(capacity: 1 << 20)
     private let attributes = EntryAttributes(mode: 0o750, user: 1, group: 2, modifiedSeconds: 7, modifiedNanoseconds: 8)
 
-    private func chunk(_ number: UInt64, size: Int) async throws -> FetchedChunk {
-        try await gate.enter(size)
-        return FetchedChunk(
-            ChunkRef(id: .numbered(number), epoch: EpochID(0), contentKey: Bytes32(), plainSize: size, sealedSize: 288),
-            gate: gate)
+    private func chunk(size: Int) async throws -> AwaitedSlice {
+        try await AwaitedSlice(ChunkSlice(offset: 0, length: size), size: size, in: gate)
     }
 
-    private func whole(_ chunk: FetchedChunk) -> Segment {
-        Segment(fileOffset: 0, length: chunk.ref.plainSize, chunk: chunk.ref, chunkOffset: 0, digest: Bytes32())
+    private func whole(_ chunk: AwaitedSlice) -> Segment {
+        let size = chunk.slice.length
+        let ref = ChunkRef(id: .numbered(1), epoch: EpochID(0), contentKey: Bytes32(), plainSize: size, sealedSize: 288)
+        return Segment(fileOffset: 0, length: size, chunk: ref, chunkOffset: 0, digest: Bytes32())
     }
 
     private func path(_ text: String) throws -> TreePath { try #require(TreePath(Array(text.utf8))) }
@@ -68,7 +67,7 @@ import Testing
     }
 
     @Test func aLargeFileThatWaitsForAChunkHoldsUpOnlyWhatComesAfterIt() async throws {
-        let chunk = try await chunk(1, size: 3)
+        let chunk = try await chunk(size: 3)
         let steps: [RestoreStep] = [
             .begin(try path("d/large"), attributes, size: 3, part: nil), .write(whole(chunk), chunk), .end,
             try small("d/small"), .finishDirectory(try path("d"), .made, attributes), try small("e/small"),
@@ -79,7 +78,7 @@ import Testing
             try await wait(for: "e/small")
             #expect(names == ["d", "d/small", "e", "e/small"])
             #expect(tree.sketch("/out")["d"]?.attributes != attributes, "finished before what is in it")
-            chunk.plaintext.fulfil(.success(OpenedChunk(payload: [1, 2, 3], range: 0..<3)))
+            chunk.slice.content.fulfil(.success(.init(storage: [1, 2, 3], range: 0..<3)))
         }
         let made = tree.sketch("/out")
         #expect(made["d/large"]?.content == [1, 2, 3])
@@ -88,16 +87,16 @@ import Testing
     }
 
     @Test func smallFilesThatWaitForAChunkDoNotHoldUpLargeOnes() async throws {
-        let (late, early) = (try await chunk(1, size: 1), try await chunk(2, size: 2))
+        let (late, early) = (try await chunk(size: 1), try await chunk(size: 2))
         let steps: [RestoreStep] = [
             .small(try path("small"), attributes, size: 1, [(whole(late), late)]),
             .begin(try path("large"), attributes, size: 2, part: nil), .write(whole(early), early), .end,
         ]
         try await carryOut(steps) {
-            early.plaintext.fulfil(.success(OpenedChunk(payload: [1, 2], range: 0..<2)))
+            early.slice.content.fulfil(.success(.init(storage: [1, 2], range: 0..<2)))
             try await wait(for: "large")
             #expect(names == ["large"])
-            late.plaintext.fulfil(.success(OpenedChunk(payload: [9], range: 0..<1)))
+            late.slice.content.fulfil(.success(.init(storage: [9], range: 0..<1)))
         }
         #expect(names == ["small", "large"])
     }
@@ -114,7 +113,7 @@ import Testing
 
     /// One lane fails while the other waits for a chunk that never comes.
     @Test func aFullDiskEndsAllLanes() async throws {
-        let chunk = try await chunk(1, size: 3)
+        let chunk = try await chunk(size: 3)
         let steps: [RestoreStep] = [
             .begin(try path("large"), attributes, size: 3, part: nil), .write(whole(chunk), chunk), .end,
             try small("small"),
@@ -127,7 +126,7 @@ import Testing
     }
 
     @Test func aCancelledRestoreDoesNotWaitForItsChunks() async throws {
-        let chunk = try await chunk(1, size: 3)
+        let chunk = try await chunk(size: 3)
         let steps: [RestoreStep] = [
             .begin(try path("large"), attributes, size: 3, part: nil), .write(whole(chunk), chunk), .end,
             .finishDirectory(.base, .made, attributes),
@@ -143,7 +142,7 @@ import Testing
         let log = HookedTree(tree: tree.restoring(into: "/out"))
         let writer = writer(on: log)
         let reader = RestoreReader(
-            selection: [try path("b")], isCounted: true, target: log, gate: gate,
+            selection: [try path("b")], isCounted: true, target: log, gate: gate, cacheSize: 0,
             fetches: WorkQueue(),
             writer: writer)
         try await reader.begin()

@@ -88,6 +88,26 @@ extension SystemTests {
             }
         }
 
+        @Test func theNewestOfManySnapshotsFetchesEachBundleOnce() async throws {
+            try await World.with(holders: 3) { world, holders in
+                let owner = try world.owner()
+                for night in 0..<8 {
+                    for file in stride(from: night, to: 48, by: 8) {
+                        owner.tree.write("/home/\(100 + file)", testBytes(200, seed: UInt64(file + 1)))
+                    }
+                    try await owner.backup()
+                }
+                let bench = Bench(owner: owner, holders: holders, snapshot: try await owner.backup().snapshot)
+                var bundles: Set<ChunkID> = []
+                try await ManifestReader(owner.context).records(of: bench.snapshot) {
+                    bundles.formUnion($0.flatMap(\.segments).map(\.chunk.id))
+                }
+                #expect(bundles.count > 4)
+                #expect(try await bench.restore(counting: bench.count()).fetched == bundles.count)
+                #expect(bench.found == owner.original)
+            }
+        }
+
         /// Of the same size, with the same times: only the bytes tell.
         @Test func aByteThatDiffersIsFound() async throws {
             try await withBackup { bench in

@@ -5,6 +5,14 @@ struct ContentsWalk: Sendable {
     enum Step: Sendable {
         case entry(EntryStatus)
         case segment(Segment)
+
+        /// About what it adds to a page.
+        var size: Int {
+            switch self {
+            case .entry(let status): 512 + status.entry.path.bytes.count + status.entry.attributes.xattrSize
+            case .segment(let segment): segment.length
+            }
+        }
     }
 
     /// Where the next plan begins; nil at the end.
@@ -15,7 +23,7 @@ struct ContentsWalk: Sendable {
     private var pending: ArraySlice<Segment> = []
 
     /// Bounds a page, entries included.
-    private static let pageSize = 3 << 20
+    static let pageSize = 3 << 20
 
     init(_ top: TreePath, in index: ManifestIndex, from start: ContentsPage.Position?) async throws {
         self.top = top
@@ -30,8 +38,8 @@ struct ContentsWalk: Sendable {
         content = cursor
     }
 
-    /// The steps of the next page.
-    /// - Parameter chunksMax: how many different chunks they may need; these are fetched at the same time.
+    /// The next steps, a page of them at most.
+    /// - Parameter chunksMax: how many different chunks they may need.
     mutating func plan(chunksMax: Int) async throws -> [Step] {
         var steps: [Step] = []
         var chunks: Set<ChunkID> = []
@@ -41,17 +49,14 @@ struct ContentsWalk: Sendable {
             if let segment = pending.popFirst() {
                 steps.append(.segment(segment))
                 chunks.insert(segment.chunk.id)
-                size += segment.length
                 position?.offset = segment.range.upperBound
             } else if let status = try await nextEntry() {
                 steps.append(.entry(status))
-                size += status.entry.attributes.xattrs.reduce(512 + status.entry.path.bytes.count) {
-                    $0 + $1.value.count
-                }
             } else {
                 position = nil
                 break
             }
+            size += steps.last?.size ?? 0
         }
         return steps
     }

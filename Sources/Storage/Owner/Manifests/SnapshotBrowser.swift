@@ -13,18 +13,19 @@ package actor SnapshotBrowser {
     private let manifests: ManifestCache
     private let links: LinkCounter
     private let chunks = Shelf<ChunkID, OpenedChunk>(capacity: 48 << 20)
+    private let readings: ContentsReadings
     private var files: [OpenFile: FileMap] = [:]
     private var idle: Task<Void, Never>?
 
     /// What is fetched ahead of whoever reads a file from one end to the other.
     private static let ahead: Int64 = 8 << 20
-    /// Chunks that one `ContentsPage` needs at most, and chunks that are fetched ahead for the next page.
-    private static let pageChunks = (now: 12, ahead: 8)
     private static let filesMax = 64
 
     package init(_ context: OwnerContext) {
         self.context = context
         (manifests, links) = (ManifestCache(lasting: context), LinkCounter(context))
+        readings = ContentsReadings(
+            capacity: SliceCache.capacity(within: context.settings.memoryMax), time: context.time)
     }
 
     /// `nil` when nothing is there. A further name of a file shows that file.
@@ -91,28 +92,12 @@ package actor SnapshotBrowser {
     package func contents(
         of top: TreePath, in snapshot: Snapshot, from start: ContentsPage.Position?
     ) async throws -> ContentsPage {
-        var walk = try await ContentsWalk(top, in: try await manifest(of: snapshot), from: start)
-        let steps = try await walk.plan(chunksMax: Self.pageChunks.now)
-        var page = ContentsPage(top: top, next: walk.position)
-        // An error further on is reported by the page that it belongs to.
-        let ahead = page.next == nil ? [] : (try? await walk.plan(chunksMax: Self.pageChunks.ahead)) ?? []
-        var wanted: Set<ChunkID> = []
-        for case .segment(let segment) in steps + ahead where wanted.insert(segment.chunk.id).inserted {
-            await want(segment.chunk)
+        let index = try await manifest(of: snapshot)
+        let fetcher = ChunkFetcher(context)
+        return try await readings.page(of: top, in: index, named: snapshot.manifest.id, from: start) { [self] ref in
+            // An archive of many selected files has a reading for each, and those share their bundles.
+            start == nil ? try await chunk(ref) : try await fetcher.open(ref)
         }
-        var opened: [ChunkID: OpenedChunk] = [:]
-        for step in steps {
-            switch step {
-            case .entry(let status): page.items.append(.entry(status))
-            case .segment(let segment):
-                if opened[segment.chunk.id] == nil { opened[segment.chunk.id] = try await chunk(segment.chunk) }
-                guard let chunk = opened[segment.chunk.id],
-                    let range = chunk.range(of: segment.length, at: segment.chunkOffset)
-                else { throw ManifestError.damaged }
-                page.items.append(.data(offset: segment.fileOffset, chunk.payload[range]))
-            }
-        }
-        return page
     }
 
     private func statuses(
@@ -226,6 +211,7 @@ package actor SnapshotBrowser {
             await manifests.clear()
             await links.clear()
             await chunks.clear()
+            await readings.clear()
         }
     }
 }

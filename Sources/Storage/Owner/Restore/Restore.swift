@@ -41,14 +41,15 @@ package struct Restore: Sendable {
         }
         context.destinations.update { $0.forgetIdleDownloadPaces() }
         let fetcher = ChunkFetcher(context)
-        let fetches = WorkQueue<FetchedChunk>()
+        let fetches = WorkQueue<AwaitedSlice.Fetch>()
         let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
         let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
         let reader = RestoreReader(
             selection: select.isEmpty ? snapshot.roots : select, superseded: superseded, filter: filter,
             isCounted: isWhole,
             target: target,
-            gate: ByteGate(capacity: context.settings.memoryMax), fetches: fetches, writer: writer)
+            gate: ByteGate(capacity: context.settings.memoryMax),
+            cacheSize: SliceCache.capacity(within: context.settings.memoryMax), fetches: fetches, writer: writer)
         try await withThrowingTaskGroup(of: Duration?.self) { group in
             group.addTask {
                 try await read(snapshot, select.isEmpty ? [.base] : select, with: reader)
@@ -92,30 +93,36 @@ package struct Restore: Sendable {
     private func read(_ snapshot: Snapshot, _ paths: [TreePath], with reader: RestoreReader) async throws {
         try await reader.begin(isGuest: context.isReader)
         let manifest = ManifestReader(context)
-        try await manifest.records(of: snapshot, around: paths) { try await reader.read(accounts.apply(to: $0)) }
+        try await reader.catchingUp {
+            try await manifest.records(of: snapshot, around: paths) { try await reader.read(accounts.apply(to: $0)) }
+        }
         try await reader.finish()
         let orphans = await reader.orphanLinks
         guard !orphans.isEmpty else { return }
-        try await manifest.records(of: snapshot, around: Array(orphans.keys)) {
-            try await reader.readOriginals(accounts.apply(to: $0), wanted: orphans)
+        try await reader.catchingUp {
+            try await manifest.records(of: snapshot, around: Array(orphans.keys)) {
+                try await reader.readOriginals(accounts.apply(to: $0), wanted: orphans)
+            }
         }
         try await reader.finishOriginals()
     }
 
     /// Fetches the next chunk. How long that took; nil when there are no more. A chunk that cannot be had concerns its files
     /// alone; a broker that stays away ends the restore, unless some holder is linked.
-    private func fetch(from queue: WorkQueue<FetchedChunk>, with fetcher: ChunkFetcher) async throws -> Duration? {
-        guard let chunk = await queue.take().first else { return nil }
+    private func fetch(from queue: WorkQueue<AwaitedSlice.Fetch>, with fetcher: ChunkFetcher) async throws -> Duration?
+    {
+        guard let (order, room) = await queue.take().first else { return nil }
+        defer { withExtendedLifetime(room) {} }
         let start = context.time.uptime
         do {
-            chunk.plaintext.fulfil(.success(try await fetcher.open(chunk.ref)))
+            order.deliver(.success(try await fetcher.open(order.ref)))
         } catch {
             let unasked = await fetcher.context.client.unasked(after: error)
             if unasked == .somePeers {
                 let reason = "no directly linked holder returned it, and the others cannot be asked: \(error)"
-                chunk.plaintext.fulfil(.failure(ChunkUnavailable(chunk: chunk.ref.id, attempts: [reason])))
+                order.deliver(.failure(ChunkUnavailable(chunk: order.ref.id, attempts: [reason])))
             } else {
-                chunk.plaintext.fulfil(.failure(error))
+                order.deliver(.failure(error))
             }
             if unasked == .allPeers { throw error }
         }

@@ -1,7 +1,6 @@
 import QuloudCore
 
-/// Reads the manifest ahead of the writer: looks what is there already, and orders the chunks of what is not in good time, each
-/// once while several files need it.
+/// Reads the manifest ahead of the writer: looks what is there already, and orders the chunks of what is not in good time.
 actor RestoreReader {
     private let selection: [TreePath]
     private let superseded: Restore.Superseded?
@@ -10,9 +9,11 @@ actor RestoreReader {
     private let isCounted: Bool
     private let target: any RestoreTree
     private let gate: ByteGate
-    private let fetches: WorkQueue<FetchedChunk>
+    private let fetches: WorkQueue<AwaitedSlice.Fetch>
     private let writer: RestoreWriter
-    private var recent: [FetchedChunk] = []
+    private var ahead: ReadAhead<Batch>
+    /// Whether the last file that was read ahead is to be restored.
+    private var isAheadWanted = false
     private var open: [OpenDirectory] = []
     private var current = LargeFile.none
     /// Nothing in this directory can be restored.
@@ -24,6 +25,11 @@ actor RestoreReader {
     /// Directories that such links are still to be made in, and those of them that are finished but for that.
     private var awaitingLinks: Set<TreePath> = []
     private var almostFinished: [OpenDirectory] = []
+
+    private enum Batch {
+        case records([ManifestRecord])
+        case originals([ManifestRecord], wanted: [TreePath: [TreePath]])
+    }
 
     private struct OpenDirectory {
         let path: TreePath
@@ -58,11 +64,12 @@ actor RestoreReader {
     /// - Parameters:
     ///   - selection: what is restored with all that is in it.
     ///   - isCounted: how much that is, is known.
+    ///   - cacheSize: the bytes of slices that are kept for later files.
     init(
         selection: [TreePath], superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil, isCounted: Bool,
         target: any RestoreTree,
-        gate: ByteGate,
-        fetches: WorkQueue<FetchedChunk>, writer: RestoreWriter
+        gate: ByteGate, cacheSize: Int,
+        fetches: WorkQueue<AwaitedSlice.Fetch>, writer: RestoreWriter
     ) {
         self.selection = selection
         self.superseded = superseded
@@ -70,6 +77,7 @@ actor RestoreReader {
         self.isCounted = isCounted
         self.target = target
         self.gate = gate
+        ahead = ReadAhead(capacity: cacheSize)
         self.fetches = fetches
         self.writer = writer
     }
@@ -82,7 +90,51 @@ actor RestoreReader {
         self.isGuest = isGuest
     }
 
+    /// Takes the next records. They are restored once enough of the later ones are known.
     func read(_ records: [ManifestRecord]) async throws {
+        hold(.records(records), records) { isSelected($0, isFolder: false) }
+        while ahead.isFull, let batch = ahead.next() { try await restore(batch) }
+    }
+
+    /// The content of files outside the selection, for hard links that need it.
+    func readOriginals(_ records: [ManifestRecord], wanted: [TreePath: [TreePath]]) async throws {
+        hold(.originals(records, wanted: wanted), records) { wanted[$0] != nil }
+        while ahead.isFull, let batch = ahead.next() { try await restore(batch) }
+    }
+
+    /// A part of the manifest that cannot be read does not hold back the records before it.
+    nonisolated func catchingUp(after reading: () async throws -> Void) async throws {
+        do { try await reading() } catch
+            where error is ChunkUnavailable || error is ManifestError || error is SealError
+        {
+            try await catchUp()
+            throw error
+        }
+    }
+
+    private func hold(_ batch: Batch, _ records: [ManifestRecord], isWanted: (TreePath) -> Bool) {
+        var needed: [Segment] = []
+        var unneeded = 0
+        for record in records {
+            if case .file(let path, _, _, _) = record { isAheadWanted = isWanted(path) }
+            if isAheadWanted { needed += record.segments } else { unneeded += record.segments.count }
+        }
+        let size = records.reduce(unneeded * MemoryLayout<Segment>.stride) { $0 + $1.variableSize }
+        ahead.append(batch, entries: records.count, size: size, needing: needed)
+    }
+
+    private func catchUp() async throws {
+        while let batch = ahead.next() { try await restore(batch) }
+    }
+
+    private func restore(_ batch: Batch) async throws {
+        switch batch {
+        case .records(let records): try await restore(records)
+        case .originals(let records, let wanted): try await restoreOriginals(records, wanted: wanted)
+        }
+    }
+
+    private func restore(_ records: [ManifestRecord]) async throws {
         try await (target as? any UndoableTree)?.expect(records.filter(isWanted))
         for record in records {
             try Task.checkCancellation()
@@ -123,8 +175,7 @@ actor RestoreReader {
         }
     }
 
-    /// The content of files outside the selection, for hard links that need it.
-    func readOriginals(_ records: [ManifestRecord], wanted: [TreePath: [TreePath]]) async throws {
+    private func restoreOriginals(_ records: [ManifestRecord], wanted: [TreePath: [TreePath]]) async throws {
         for record in records {
             if case .more(let segments) = record {
                 try await take(segments)
@@ -143,12 +194,14 @@ actor RestoreReader {
     }
 
     func finish() async throws {
+        try await catchUp()
         try await endFile()
         try await leaveDirectories(notContaining: nil)
     }
 
     /// After the content of all orphan links was read.
     func finishOriginals() async throws {
+        try await catchUp()
         try await endFile()
         for directory in almostFinished { try await finish(directory) }
         almostFinished = []
@@ -231,8 +284,8 @@ actor RestoreReader {
     private func small(_ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, _ segments: [Segment])
         async throws
     {
-        var content: [(Segment, FetchedChunk)] = []
-        for segment in segments { content.append((segment, try await chunk(segment.chunk))) }
+        var content: [(Segment, AwaitedSlice)] = []
+        for segment in segments { content.append((segment, try await slice(of: segment))) }
         try await writer.take(.small(path, attributes, size: size, content))
     }
 
@@ -300,7 +353,7 @@ actor RestoreReader {
         if let source, await source.has(segment) {
             return try await writer.take(isPart ? .kept(segment) : .reuse(segment, source))
         }
-        try await writer.take(.write(segment, try await chunk(segment.chunk)))
+        try await writer.take(.write(segment, try await slice(of: segment)))
     }
 
     /// What an interrupted restore left may be of another version, with data where this one has a hole.
@@ -372,14 +425,10 @@ actor RestoreReader {
 
     // MARK: Chunks
 
-    private func chunk(_ ref: ChunkRef) async throws -> FetchedChunk {
-        if let known = recent.first(where: { $0.ref == ref }) { return known }
-        // Let go of the oldest first: its room may be what this one waits for.
-        if recent.count >= 4 { recent.removeFirst() }
-        try await gate.enter(ref.plainSize)
-        let chunk = FetchedChunk(ref, gate: gate)
-        recent.append(chunk)
-        fetches.put(chunk)
-        return chunk
+    private func slice(of segment: Segment) async throws -> AwaitedSlice {
+        let (slice, order) = ahead.slices.take(segment)
+        let awaited = try await AwaitedSlice(slice, size: order?.ref.plainSize ?? segment.length, in: gate)
+        if let order { fetches.put((order, awaited)) }
+        return awaited
     }
 }

@@ -7,10 +7,10 @@ enum RestoreStep: Sendable {
     case symlink(TreePath, EntryAttributes, target: [UInt8])
     case hardLink(TreePath, original: TreePath)
     case special(TreePath, EntryAttributes, SpecialFile)
-    case small(TreePath, EntryAttributes, size: Int64, [(segment: Segment, chunk: FetchedChunk)])
+    case small(TreePath, EntryAttributes, size: Int64, [(segment: Segment, slice: AwaitedSlice)])
     /// A large file, which goes on from what an interrupted restore left of it.
     case begin(TreePath, EntryAttributes, size: Int64, part: (any SourceFile)?)
-    case write(Segment, FetchedChunk)
+    case write(Segment, AwaitedSlice)
     /// These bytes are in the part already.
     case kept(Segment)
     /// Nothing lies here.
@@ -36,8 +36,4 @@ enum RestoreStep: Sendable {
             }
         return 1024 + variable
     }
-}
-
-extension EntryAttributes {
-    fileprivate var xattrSize: Int { xattrs.reduce(0) { $0 + $1.name.count + $1.value.count } }
 }

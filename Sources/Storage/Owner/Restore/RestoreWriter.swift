@@ -192,7 +192,7 @@ actor RestoreWriter {
                 current = (path, attributes, size, file)
                 failed = false
             }
-        case .write(let segment, let chunk): try await write(segment, chunk)
+        case .write(let segment, let slice): try await write(segment, slice)
         case .kept(let segment): progress.update { $0.bytes += Int64(segment.length) }
         case .zero(let range): try await fill { file in try await Self.clear(range, in: file) }
         case .reuse(let segment, let source): try await reuse(segment, from: source)
@@ -225,13 +225,11 @@ actor RestoreWriter {
         }
     }
 
-    private func write(_ segment: Segment, _ chunk: FetchedChunk) async throws {
+    private func write(_ segment: Segment, _ awaited: AwaitedSlice) async throws {
         try await fill { file in
-            let opened = try await chunk.plaintext.value()
-            guard let part = opened.range(of: segment.length, at: segment.chunkOffset) else {
-                throw ManifestError.damaged
-            }
-            try await file.write(opened.payload, from: part.lowerBound, count: part.count, at: segment.fileOffset)
+            let part = try await awaited.slice.content.value()
+            try await file.write(
+                part.storage, from: part.range.lowerBound, count: part.range.count, at: segment.fileOffset)
             progress.update { $0.bytes += Int64(segment.length) }
         }
     }
@@ -264,17 +262,15 @@ actor RestoreWriter {
 
     private func add(
         _ path: TreePath, _ attributes: EntryAttributes, _ size: Int64,
-        _ content: [(segment: Segment, chunk: FetchedChunk)]
+        _ content: [(segment: Segment, slice: AwaitedSlice)]
     ) async throws {
         do {
             var bytes = [UInt8](repeating: 0, count: Int(size))
-            for (segment, chunk) in content {
-                let opened = try await chunk.plaintext.value()
-                guard segment.fileOffset + Int64(segment.length) <= size,
-                    let part = opened.range(of: segment.length, at: segment.chunkOffset)
-                else { throw ManifestError.damaged }
+            for (segment, awaited) in content {
+                let part = try await awaited.slice.content.value()
+                guard segment.fileOffset + Int64(segment.length) <= size else { throw ManifestError.damaged }
                 let start = Int(segment.fileOffset)
-                bytes.replaceSubrange(start..<start + segment.length, with: opened.payload[part])
+                bytes.replaceSubrange(start..<start + segment.length, with: part.bytes)
             }
             small.append(SmallFile(path: path, content: bytes, attributes: attributes))
             smallBytes += bytes.count
