@@ -122,7 +122,7 @@ import Testing
     }
 
     @Test func aFullDiskIsMeasuredUntilItHasRoom() async throws {
-        try await withIdleHolder { _, holder in
+        try await withIdleHolder { (_, holder) async throws in
             let context = holder.service.context
             context.liveSettings.update { $0.reserveFreeBytes = 1 << 40 }
             #expect(try await context.freeBytes() == 0)
