@@ -45,6 +45,7 @@ def fill(path, chunks):
     catalog.executemany(f"INSERT INTO chunks VALUES ({', '.join('?' * len(columns))})", (
         [(sample | {"number": number, "id": ids[number - first], "fingerprint": ids[number - first], "live": len(nodes), "placed": 1,
                     "quorum": len(nodes)})[name] for name in columns] for number in range(first, first + chunks)))
+    catalog.execute("INSERT INTO chunk_ids SELECT substr(id, 1, 5), number FROM chunks WHERE number >= ?", (first,))
     columns, sample = rows_like(catalog, "replica_rows")
     catalog.executemany(f"INSERT INTO replica_rows VALUES ({', '.join('?' * len(columns))})", (
         [(sample | {"block": number >> 6, "node": node, "first": number & 63, "count": 1, "state": 0,

@@ -124,6 +124,44 @@ import Testing
         }
     }
 
+    /// Steps of each call on a catalog of this many chunks, each in eight pieces on eight nodes.
+    private func pieceCosts(chunks: UInt64) async throws -> [String: UInt32] {
+        let catalog = try await SQLiteOwnerCatalog.inMemory()
+        let cut = try (0..<chunks).map { try Sample.cut($0, id: id) }
+        try await catalog.prepare(cut)
+        try await catalog.record(
+            (0..<chunks).flatMap { chunk in (0..<8).map { Sample.accepted(replica(100 * chunk + $0, on: $0)) } })
+        var costs: [String: UInt32] = [:]
+        func measure(_ name: String, _ call: () async throws -> Void) async throws {
+            let before = try await catalog.machineSteps()
+            try await call()
+            costs[name] = try await catalog.machineSteps() &- before
+        }
+        let (middle, copy) = (cut[Int(chunks / 2)], replica(100 * (chunks / 2), on: 0))
+        let all = Timestamp(seconds: 1 << 40)
+        try await measure("chunks") { _ = try await catalog.chunks(middle.pieces.map(\.id) + [id(1 << 40)]) }
+        try await measure("pieces") { _ = try await catalog.pieces(of: [middle.chunk.id]) }
+        try await measure("due") { _ = try await catalog.replicasDue(by: all, on: .numbered(3), limit: 10) }
+        try await measure("lose") { try await catalog.apply([ReplicaChange(copy, .lose(.admitted, at: all))]) }
+        try await measure("below") { _ = try await catalog.chunksBelowQuorum(after: nil, limit: 10) }
+        try await measure("summary") { _ = try await catalog.summary() }
+        try await measure("record") { try await catalog.record([Sample.accepted(copy)]) }
+        try await measure("drawing") { _ = try await catalog.replicas(at: (0..<100).map { Double($0) / 100 }) }
+        try await measure("let go") { try await catalog.letGo([middle.chunk.id]) }
+        try await measure("prepare") { try await catalog.prepare([middle]) }
+        return costs
+    }
+
+    @Test func costsOfPiecesDoNotGrow() async throws {
+        // The middle chunk lies at the same place in its block.
+        let few = try await pieceCosts(chunks: 40)
+        let many = try await pieceCosts(chunks: 40 + 256)
+        for (name, steps) in few.sorted(by: { $0.key < $1.key }) {
+            let later = try #require(many[name])
+            #expect(steps > 0 && later <= steps + steps / 4 + 20, "\(name): \(steps), then \(later)")
+        }
+    }
+
     private func indexCosts(chunks: UInt64) async throws -> [String: UInt32] {
         try await withTemporaryFolder { folder in
             let index = try await SQLiteChunkIndex.open(at: folder + "/index.sqlite")

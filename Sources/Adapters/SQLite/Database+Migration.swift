@@ -24,6 +24,10 @@ extension Database {
     /// database is either as it was or migrated, and a copy under its final name is whole.
     func migrate(to schema: Schema) throws(DatabaseError) {
         guard try formatVersion() < schema.format else { return }
+        // Debian's SQLite zeroes the pages of a dropped table, and would keep them all in memory to undo that.
+        let erases = try first("PRAGMA secure_delete") { $0.int(0) } == 1
+        if erases { try script("PRAGMA secure_delete = FAST", operation: "migrate") }
+        defer { if erases { try? script("PRAGMA secure_delete = ON", operation: "migrate") } }
         try transaction { () throws(DatabaseError) in
             // Another process may have been faster. From here on it has to wait.
             let format = try formatVersion()

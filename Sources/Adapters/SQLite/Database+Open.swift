@@ -128,7 +128,13 @@ extension Database {
     ///
     /// `quick_check` would take a twelfth of the time, and find a wrong page of an index sound on which every change then fails.
     package func checkIntegrity() throws(DatabaseError) {
-        let findings = try rows("PRAGMA integrity_check(5)") { $0.text(0) }
+        var findings = try rows("PRAGMA integrity_check(5)") { $0.text(0) }
+        // SQLite checks only its own indexes. A schema that keeps one in a table checks it with this view.
+        let hasView = try first("SELECT 1 FROM sqlite_schema WHERE name = 'contradictions'") { _ in true }
+        if findings == ["ok"], hasView == true {
+            let found = try rows("SELECT finding FROM contradictions LIMIT 5") { $0.text(0) }
+            if !found.isEmpty { findings = found }
+        }
         guard findings == ["ok"] else {
             noteDamage()
             throw DatabaseError(.damaged, "database \(path) is damaged: \(findings.joined(separator: "; "))")

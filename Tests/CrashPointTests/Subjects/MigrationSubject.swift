@@ -22,6 +22,10 @@ struct MigrationSubject: CrashSubject {
                     VALUES (randomblob(32), 0, zeroblob(32), 1, 1, 0, 1, 0)
                     """)
             }
+            // Every third chunk is cut into the two that follow it.
+            try old.run("UPDATE chunks SET needed = 1, quorum = 2 WHERE number % 3 = 1")
+            try old.run(
+                "UPDATE chunks SET whole = number - (number - 1) % 3, piece = (number - 2) % 3 WHERE number % 3 <> 1")
             try old.run(
                 "INSERT INTO nodes (id, agreement_key, label, last_seen) VALUES (zeroblob(32), zeroblob(32), '', 0)")
             try old.run("INSERT INTO replicas SELECT number, 1, 0, 0, NULL, NULL, 0, 0, 0, 0 FROM chunks")
@@ -48,7 +52,9 @@ struct MigrationSubject: CrashSubject {
             let rows = try database.first("SELECT count(*) FROM history") { $0.int(0) }
             let table = name == "catalog" ? "replica_rows" : "replicas"
             let replicas = try database.first("SELECT count(*) FROM \(table)") { $0.int(0) }
-            guard rows == Self.rows, replicas == Self.rows else {
+            let pieces = name == "catalog" ? "sum(length(ids)) / 32 FROM pieces" : "0"
+            let chunks = try database.first("SELECT count(*) + (SELECT \(pieces)) FROM chunks") { $0.int(0) }
+            guard rows == Self.rows, replicas == Self.rows, chunks == Self.rows else {
                 throw Broken("\(name) has lost rows")
             }
             try database.close()

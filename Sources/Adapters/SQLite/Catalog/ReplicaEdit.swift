@@ -46,12 +46,8 @@ struct ReplicaEdit {
 
     /// The numbers of the other pieces of the same chunk; none for what is no piece.
     func siblings(of number: Int64) throws(DatabaseError) -> [Int64] {
-        try database.rows(
-            """
-            SELECT s.number FROM chunks c CROSS JOIN chunks s ON s.whole = c.whole AND s.number <> c.number
-            WHERE c.number = ? AND c.whole IS NOT NULL
-            """, .integer(number)
-        ) { $0.integer(0) }
+        guard let whole = try PieceRow.containing(number, database)?.whole else { return [] }
+        return try PieceRow.all(of: whole, database).flatMap(\.numbers).filter { $0 != number }
     }
 
     /// Whether the node counts for one of these pieces.
@@ -133,17 +129,16 @@ struct ReplicaEdit {
         into nodes: inout [Int64: Counts]
     ) throws(DatabaseError) -> Int64 {
         let chunk = try database.first(
-            "SELECT sealed_size, live < quorum, ifnull(whole, number) FROM chunks WHERE number = ?", .integer(number)
-        ) { (size: $0.integer(0), isBelow: $0.int(1) == 1, whole: $0.integer(2)) }
-        guard let chunk else { return number }
+            "SELECT sealed_size, live < quorum FROM chunks WHERE number = ?", .integer(number)
+        ) {
+            (size: $0.integer(0), isBelow: $0.int(1) == 1)
+        }
+        guard let chunk else { return try count(piece: number, from: before, to: after, stores, into: &nodes) }
         var (live, kept) = (0, 0)
         for (copies, sign) in [(before, -1), (after, 1)] {
-            for (node, standing) in copies where standing.state.counts || chunk.isBelow {
-                nodes[node, default: Counts()].states[standing.state.code] += sign
-                guard standing.state.counts else { continue }
-                nodes[node, default: Counts()].sealedBytes += Int64(sign) * chunk.size
-                if stores[node] != .extra { live += sign }
-                guard stores[node] != nil, chunk.whole == number else { continue }
+            Self.count(copies, of: chunk.size, isBelow: chunk.isBelow, sign: sign, into: &nodes)
+            live += sign * Self.live(copies, stores)
+            for (node, standing) in copies where standing.state.counts && stores[node] != nil {
                 kept += sign
                 nodes[node, default: Counts()].wholes += sign
             }
@@ -158,6 +153,41 @@ struct ReplicaEdit {
             try database.run(
                 "UPDATE chunks SET kept = kept + ?, placed = 1 WHERE number = ?", .integer(kept), .integer(number))
         }
-        return chunk.whole
+        return number
+    }
+
+    /// A piece has no counters. Its chunk counts the pieces that have a replica, and is placed once enough had one.
+    private func count(
+        piece number: Int64, from before: Copies, to after: Copies, _ stores: [Int64: StoreRole],
+        into nodes: inout [Int64: Counts]
+    ) throws(DatabaseError) -> Int64 {
+        guard let row = try PieceRow.containing(number, database) else { return number }
+        var live = 0
+        for (copies, sign) in [(before, -1), (after, 1)] {
+            let isThere = Self.live(copies, stores) > 0
+            Self.count(copies, of: Int64(row.sealedSize), isBelow: !isThere, sign: sign, into: &nodes)
+            if isThere { live += sign }
+        }
+        if live != 0 {
+            try database.run(
+                "UPDATE chunks SET live = live + ?1, placed = placed OR live + ?1 >= needed WHERE number = ?2",
+                .integer(live), .integer(row.whole))
+        }
+        return row.whole
+    }
+
+    /// A lost replica is counted only until it has been replaced.
+    private static func count(
+        _ copies: Copies, of size: Int64, isBelow: Bool, sign: Int, into nodes: inout [Int64: Counts]
+    ) {
+        for (node, standing) in copies where standing.state.counts || isBelow {
+            nodes[node, default: Counts()].states[standing.state.code] += sign
+            if standing.state.counts { nodes[node, default: Counts()].sealedBytes += Int64(sign) * size }
+        }
+    }
+
+    /// The copies that count towards the quorum.
+    private static func live(_ copies: Copies, _ stores: [Int64: StoreRole]) -> Int {
+        copies.count { node, standing in standing.state.counts && stores[node] != .extra }
     }
 }

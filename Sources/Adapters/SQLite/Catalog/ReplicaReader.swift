@@ -63,10 +63,7 @@ struct ReplicaReader {
         for row in rows {
             let node = try node(row.node)
             for number in row.numbers where isWanted(number, row, node) {
-                let chunk = try database.first("SELECT id FROM chunks WHERE number = ?", .integer(number)) {
-                    (row) throws(DatabaseError) in try row.id(0, as: ChunkID.self)
-                }
-                guard let chunk else {
+                guard let chunk = try ChunkNumbers.id(of: number, in: database) else {
                     throw DatabaseError(.damaged, "database \(database.path): a replica has no chunk")
                 }
                 found.append((number, row.standing.replica(of: chunk, at: node)))

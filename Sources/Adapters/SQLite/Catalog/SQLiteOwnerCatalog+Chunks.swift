@@ -3,7 +3,7 @@ package import QuloudCore
 extension SQLiteOwnerCatalog: ChunkCatalog {
     private static let columns = """
         id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum, live, created_at, level, library, epoch, successor,
-        needed, piece, (SELECT w.id FROM chunks w WHERE w.number = chunks.whole), number, kept
+        needed, number, kept
         """
 
     private static let hasFingerprint =
@@ -14,12 +14,15 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             id: try row.id(0), epoch: EpochID(row.bits(11)), fingerprint: row.isNull(1) ? nil : try row.id(1),
             contentKey: try row.bytes32(2), plainSize: row.int(3), sealedSize: row.int(4), purpose: try row.choice(5),
             recipe: recipe(row), quorum: row.int(6), liveReplicas: row.int(7), createdAt: row.time(8))
-        chunk.storeCopies = row.int(17)
+        chunk.storeCopies = row.int(15)
         chunk.successor = row.isNull(12) ? nil : try row.id(12)
         chunk.pieces = PieceCounts(needed: row.int(13), total: chunk.quorum)
-        chunk.piece = row.isNull(15) ? nil : PiecePlace(row.int(14), of: try row.id(15))
-
         return chunk
+    }
+
+    /// Nil for the number of a piece.
+    static func chunk(numbered number: Int64, _ database: Database) throws(DatabaseError) -> CatalogChunk? {
+        try database.first("SELECT \(columns) FROM chunks WHERE number = ?", .integer(number), map: chunk)
     }
 
     private static func recipe(_ row: Row) -> SealingRecipe? {
@@ -58,10 +61,11 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         try read { (database) throws(DatabaseError) in
             var found: [ChunkID: CatalogChunk] = [:]
             var numbers = ChunkNumbers(of: ids, in: database)
+            var pieces = PieceReader(database)
             for id in ids where found[id] == nil {
                 guard let number = try numbers.number(of: id) else { continue }
-                found[id] = try database.first(
-                    "SELECT \(Self.columns) FROM chunks WHERE number = ?", .integer(number), map: Self.chunk)
+                found[id] = try Self.chunk(numbered: number, database)
+                if found[id] == nil { found[id] = try pieces.piece(numbered: number) }
             }
             return found
         }
@@ -70,15 +74,14 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     package func pieces(of chunks: [ChunkID]) throws(CatalogError) -> [ChunkID: [CatalogChunk]] {
         try read { (database) throws(DatabaseError) in
             // Where there are none at all, nothing is looked for.
-            let some = try database.first("SELECT 1 FROM chunks WHERE whole IS NOT NULL LIMIT 1") { $0.int(0) }
+            let some = try database.first("SELECT 1 FROM pieces LIMIT 1") { $0.int(0) }
             guard some != nil else { return [:] }
             var found: [ChunkID: [CatalogChunk]] = [:]
             var numbers = ChunkNumbers(of: chunks, in: database)
+            var reader = PieceReader(database)
             for chunk in chunks where found[chunk] == nil {
                 guard let number = try numbers.number(of: chunk) else { continue }
-                let pieces = try database.rows(
-                    "SELECT \(Self.columns) FROM chunks WHERE whole = ? ORDER BY piece", .integer(number),
-                    map: Self.chunk)
+                let pieces = try reader.pieces(of: number)
                 if !pieces.isEmpty { found[chunk] = pieces }
             }
             return found
@@ -90,7 +93,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             var directories = DirectoryKeys(database)
             for prepared in chunks {
                 let number = try Self.insert(prepared.chunk, database)
-                for piece in prepared.pieces { _ = try Self.insert(piece, of: number, database) }
+                try Self.insert(pieces: prepared.pieces, of: number, database)
                 if prepared.wasPlaced {
                     try database.run("UPDATE chunks SET placed = 1 WHERE number = ? AND NOT placed", .integer(number))
                 }
@@ -104,39 +107,46 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         }
     }
 
+    private static func insert(pieces: [CatalogChunk], of number: Int64, _ database: Database) throws(DatabaseError) {
+        guard !pieces.isEmpty, let whole = try chunk(numbered: number, database) else { return }
+        var seen: Set<ChunkID> = []
+        var unknown: [CatalogChunk] = []
+        for piece in pieces where seen.insert(piece.id).inserted {
+            if try ChunkNumbers.number(of: piece.id, in: database) == nil { unknown.append(piece) }
+        }
+        try PieceRow.insert(unknown, of: whole, numbered: number, database)
+    }
+
     /// Returns the number of the chunk.
-    /// - Parameter whole: that of the chunk which it is a piece of.
-    private static func insert(
-        _ chunk: CatalogChunk, of whole: Int64? = nil, _ database: Database
-    ) throws(DatabaseError) -> Int64 {
-        let known = try database.first(
-            "SELECT number, fingerprint IS NULL FROM chunks WHERE \(ChunkNumbers.hasID)", .id(chunk.id)
-        ) { (number: $0.integer(0), lacksFingerprint: $0.int(1) == 1) }
-        guard let known else {
+    private static func insert(_ chunk: CatalogChunk, _ database: Database) throws(DatabaseError) -> Int64 {
+        guard let known = try ChunkNumbers.number(of: chunk.id, in: database) else {
             let fingerprint = try free(chunk.fingerprint, database)
+            let number = try ChunkNumbers.add([chunk.id], to: database)
             try database.run(
                 """
-                INSERT INTO chunks (id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum, created_at,
-                    level, library, epoch, needed, whole, piece)
-                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                INSERT INTO chunks (number, id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum,
+                    created_at, level, library, epoch, needed)
+                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
                 """,
-                .id(chunk.id), .id(fingerprint), .bytes32(chunk.contentKey), .integer(chunk.plainSize),
+                .integer(number), .id(chunk.id), .id(fingerprint), .bytes32(chunk.contentKey),
+                .integer(chunk.plainSize),
                 .integer(chunk.sealedSize), .integer(Int64(chunk.purpose.rawValue)), .integer(chunk.quorum),
                 .time(chunk.createdAt), level(chunk.recipe), library(chunk.recipe), .bits(chunk.epoch.value),
-                .integer(chunk.pieces?.needed ?? 0), whole.map { .integer($0) } ?? .null,
-                chunk.piece.map { .integer($0.number) } ?? .null)
-            return database.lastInsertedKey
+                .integer(chunk.pieces?.needed ?? 0))
+            return number
         }
-        if known.lacksFingerprint, let fingerprint = try free(chunk.fingerprint, database) {
-            try database.run(
-                "UPDATE chunks SET fingerprint = ? WHERE number = ?", .id(fingerprint), .integer(known.number))
+        let lacksFingerprint = try database.first(
+            "SELECT fingerprint IS NULL FROM chunks WHERE number = ?", .integer(known)
+        ) { $0.int(0) == 1 }
+        if lacksFingerprint == true, let fingerprint = try free(chunk.fingerprint, database) {
+            try database.run("UPDATE chunks SET fingerprint = ? WHERE number = ?", .id(fingerprint), .integer(known))
         }
         if chunk.recipe != nil {
             try database.run(
                 "UPDATE chunks SET level = ?, library = ? WHERE number = ? AND level IS NULL", level(chunk.recipe),
-                library(chunk.recipe), .integer(known.number))
+                library(chunk.recipe), .integer(known))
         }
-        return known.number
+        return known
     }
 
     /// The fingerprint, taken from the chunk that has it unless that one is still stored somewhere; `nil` if it is.
@@ -201,10 +211,10 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     package func chunksBelowQuorum(after id: ChunkID?, limit: Int) throws(CatalogError) -> [CatalogChunk] {
         let page = try rows(
             """
-            SELECT \(Self.columns) FROM chunks INDEXED BY chunks_below_quorum
-            WHERE placed AND live < quorum AND whole IS NULL AND number > ? ORDER BY number LIMIT ?
+            SELECT \(Self.columns) FROM chunks INDEXED BY chunks_under_quorum
+            WHERE placed AND live < quorum AND number > ? ORDER BY number LIMIT ?
             """, .integer(try place(of: id)), .integer(max(limit, 0))
-        ) { (row) throws(DatabaseError) in (chunk: try Self.chunk(row), number: row.integer(16)) }
+        ) { (row) throws(DatabaseError) in (chunk: try Self.chunk(row), number: row.integer(14)) }
         if let last = page.last { notePageEnd(last.chunk.id, number: last.number) }
         return page.map(\.chunk)
     }
@@ -214,7 +224,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
     ) throws(CatalogError) -> [CatalogChunk] {
         try rows(
             """
-            SELECT \(Self.columns) FROM chunks WHERE number >= ?2 AND number < ?3 AND (placed OR ?4) AND whole IS NULL
+            SELECT \(Self.columns) FROM chunks WHERE number >= ?2 AND number < ?3 AND (placed OR ?4)
                 AND NOT EXISTS (SELECT 1 FROM replica_rows WHERE block = chunks.number >> 6 AND \(Self.isOnNode)
                     AND state <= 1 AND mask >> (chunks.number & 63) & 1)
             ORDER BY number
@@ -231,7 +241,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             try database.run(
                 """
                 UPDATE chunks SET quorum = ?1
-                WHERE (quorum < ?1 OR (quorum = ?2 AND ?2 > ?1)) AND needed = 0 AND whole IS NULL
+                WHERE (quorum < ?1 OR (quorum = ?2 AND ?2 > ?1)) AND needed = 0
                 """, .integer(quorum), .integer(known.1))
             try database.run("UPDATE totals SET least_quorum = ?1, usual_quorum = ?1", .integer(quorum))
         }

@@ -5,7 +5,7 @@ extension SQLiteOwnerCatalog {
     /// Each as likely as any other: holders know the ids of what they keep, and could let go of what is hardly ever drawn.
     package func replicas(at positions: [Double]) throws(CatalogError) -> [Replica] {
         try read { (database) throws(DatabaseError) in
-            let last = try database.first("SELECT max(number) FROM chunks") { $0.integer(0) } ?? 0
+            let last = try ChunkNumbers.last(in: database)
             var drawn: [Replica] = []
             var known: Set<ReplicaID> = []
             for position in positions {
@@ -20,8 +20,6 @@ extension SQLiteOwnerCatalog {
 
     /// Places for copies that a chunk is taken to have; those of one with more share these.
     private static let places: UInt64 = 8
-    /// A store that counts towards the quorum is in both columns, which only makes its chunks a little likelier.
-    private static let copies = "(live * (needed = 0) + kept)"
     /// Tries before the next chunk that has a copy is taken: where nearly all have gone, that is fair enough.
     private static let triesMax = 1000
 
@@ -37,33 +35,24 @@ extension SQLiteOwnerCatalog {
             mixed = (mixed ^ (mixed >> 27)) &* 0x94D0_49BB_1331_11EB
             return mixed ^ (mixed >> 31)
         }
+        var reader = ReplicaReader(database)
         for _ in 0..<triesMax {
             let (number, place) = (Int64(next() % last) + 1, next() % places)
             let live = try database.first(
-                "SELECT \(copies) FROM chunks WHERE number = ? AND \(copies) > ?", .integer(Int(number)),
-                .integer(Int(place))
-            ) { $0.integer(0) }
-            guard let live else { continue }
-            let replicas = try replicas(of: number, database)
+                "SELECT count(*) FROM replica_rows WHERE block = ?1 >> 6 AND state <= 2 AND mask >> (?1 & 63) & 1",
+                .integer(number)
+            ) { $0.bits(0) }
+            guard let live, live > place, let id = try ChunkNumbers.id(of: number, in: database) else { continue }
+            let replicas = try reader.replicas(of: id, number: number).filter(\.state.counts)
             guard !replicas.isEmpty else { continue }
-            return replicas[
-                Int(live > min(places, UInt64(replicas.count)) ? next() % UInt64(replicas.count) : place)
-                    % replicas.count]
+            return replicas[Int(live > places ? next() % live : place) % replicas.count]
         }
-        let rest = "SELECT number FROM chunks WHERE number >= ? AND \(copies) > 0 ORDER BY number LIMIT 1"
         for start in [Int64(next() % last) + 1, 0] {
-            guard let number = try database.first(rest, .integer(Int(start)), map: { $0.integer(0) }) else { continue }
-            return try replicas(of: number, database).first
+            let page = try reader.page(
+                "replica_rows NOT INDEXED WHERE state <= 2 AND block >= ? ORDER BY block", [.integer(start >> 6)],
+                limit: 1, where: { number, _, _ in number >= start })
+            if let first = page.first { return first.replica }
         }
         return nil
-    }
-
-    private static func replicas(of chunk: Int64, _ database: Database) throws(DatabaseError) -> [Replica] {
-        let id = try database.first("SELECT id FROM chunks WHERE number = ?", .integer(chunk)) {
-            (row) throws(DatabaseError) in try row.id(0, as: ChunkID.self)
-        }
-        guard let id else { return [] }
-        var reader = ReplicaReader(database)
-        return try reader.replicas(of: id, number: chunk).filter(\.state.counts)
     }
 }

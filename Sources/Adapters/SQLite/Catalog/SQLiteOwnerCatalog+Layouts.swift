@@ -12,16 +12,11 @@ extension SQLiteOwnerCatalog: LayoutCatalog {
             for position in marks.members {
                 let number = Int64(stretch * ChunkStretch.length + position)
                 let chunk = try database.first(
-                    "SELECT needed, quorum, sealed_size FROM chunks WHERE number = ? AND whole IS NULL",
+                    "SELECT needed, quorum, sealed_size FROM chunks WHERE number = ?",
                     .integer(number)
                 ) { (needed: $0.int(0), quorum: $0.int(1), size: $0.integer(2)) }
                 guard let chunk else { continue }
-                var parts = [number]
-                if chunk.needed > 0 {
-                    parts = try database.rows("SELECT number FROM chunks WHERE whole = ?", .integer(number)) {
-                        $0.integer(0)
-                    }
-                }
+                let parts = chunk.needed > 0 ? try PieceRow.all(of: number, database).flatMap(\.numbers) : [number]
                 var copies: [[(NodeID, ReplicaState)]] = []
                 for part in parts { copies.append(try reader.states(of: part)) }
                 let whole = chunk.needed > 0 ? try reader.states(of: number) : []

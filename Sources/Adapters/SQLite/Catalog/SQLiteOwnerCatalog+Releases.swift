@@ -11,14 +11,14 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
     }
 
     package func lastChunkNumber() throws(CatalogError) -> Int {
-        try first("SELECT ifnull(max(number), 0) FROM chunks") { $0.int(0) } ?? 0
+        try first("SELECT \(ChunkNumbers.last)") { $0.int(0) } ?? 0
     }
 
     package func chunks(numberedAfter number: Int, limit: Int) throws(CatalogError) -> [NumberedChunk] {
         try rows(
             """
             SELECT number, id, sealed_size FROM chunks
-            WHERE number > ? AND number <= (SELECT settled FROM totals) AND whole IS NULL ORDER BY number LIMIT ?
+            WHERE number > ? AND number <= (SELECT settled FROM totals) ORDER BY number LIMIT ?
             """, .integer(number), .integer(max(limit, 0))
         ) { (row) throws(DatabaseError) in
             NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
@@ -29,7 +29,7 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
         try rows(
             """
             SELECT number, id, sealed_size FROM chunks
-            WHERE number > max(?, (SELECT settled FROM totals)) AND whole IS NULL ORDER BY number LIMIT ?
+            WHERE number > max(?, (SELECT settled FROM totals)) ORDER BY number LIMIT ?
             """, .integer(number), .integer(max(limit, 0))
         ) { (row) throws(DatabaseError) in
             NumberedChunk(number: row.int(0), id: try row.id(1), sealedSize: row.int(2))
@@ -43,11 +43,13 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
         guard let standing = try edit.copies(of: number)[node] else { return }
         try edit.set(number, at: node, to: nil)
         if case .lost(let reason, _) = standing.state, reason.leavesNothing { return }
+        let piece = try PieceRow.containing(number, database)
         try database.run(
             """
             INSERT OR IGNORE INTO releases (node, id, epoch, content_key, sealed_size, lease_until)
-            SELECT ?, id, epoch, x'', sealed_size, ? FROM chunks WHERE number = ?
-            """, .integer(node), .time(standing.leaseUntil), .integer(number))
+            SELECT ?, ifnull(?, id), epoch, x'', ifnull(?, sealed_size), ? FROM chunks WHERE number = ?
+            """, .integer(node), .id(piece?.id(of: number)), piece.map { .integer($0.sealedSize) } ?? .null,
+            .time(standing.leaseUntil), .integer(piece?.whole ?? number))
     }
 
     package func letGo(_ chunks: [ChunkID]) throws(CatalogError) {
@@ -55,10 +57,16 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
             var (edit, numbers) = (ReplicaEdit(database), ChunkNumbers(of: chunks, in: database))
             var leaving: [Int64] = []
             for chunk in chunks {
-                guard let number = try numbers.number(of: chunk) else { continue }
-                leaving += try database.rows("SELECT number FROM chunks WHERE whole = ?", .integer(number)) {
-                    $0.integer(0)
+                // A piece leaves only with its chunk.
+                guard let number = try numbers.number(of: chunk), try PieceRow.containing(number, database) == nil
+                else { continue }
+                for row in try PieceRow.all(of: number, database) {
+                    for (id, number) in zip(row.ids, row.numbers) {
+                        try ChunkNumbers.remove(id, numbered: number, from: database)
+                    }
+                    leaving += row.numbers
                 }
+                try ChunkNumbers.remove(chunk, numbered: number, from: database)
                 leaving.append(number)
                 for table in ["kept_sealed", "part_paths", "tallies"] {
                     try database.run("DELETE FROM \(table) WHERE id = ?", .id(chunk))
@@ -71,6 +79,7 @@ extension SQLiteOwnerCatalog: ReleaseCatalog {
             for number in leaving {
                 try database.run("DELETE FROM sources WHERE chunk = ?", .integer(number))
                 try database.run("DELETE FROM chunks WHERE number = ?", .integer(number))
+                try database.run("DELETE FROM pieces WHERE number = ?", .integer(number))
             }
         }
     }

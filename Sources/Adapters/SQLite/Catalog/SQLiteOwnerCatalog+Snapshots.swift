@@ -32,7 +32,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
 
     /// What is there now is no backup's that goes on.
     private static func settle(_ database: Database) throws(DatabaseError) {
-        try database.run("UPDATE totals SET settled = (SELECT ifnull(max(number), 0) FROM chunks)")
+        try database.run("UPDATE totals SET settled = \(ChunkNumbers.last)")
     }
 
     package func replace(

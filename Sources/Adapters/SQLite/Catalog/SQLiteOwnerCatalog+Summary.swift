@@ -19,7 +19,7 @@ extension SQLiteOwnerCatalog {
                     return summary
                 } ?? CatalogSummary()
             summary.chunksUnplaced =
-                try database.first("SELECT count(*) FROM chunks WHERE NOT placed AND whole IS NULL") { $0.int(0) } ?? 0
+                try database.first("SELECT count(*) FROM chunks WHERE NOT placed") { $0.int(0) } ?? 0
             summary.snapshots =
                 if let snapshots { snapshots } else {
                     try database.first("SELECT count(*) FROM snapshots WHERE forgotten_at IS NULL") { $0.int(0) } ?? 0
