@@ -122,6 +122,31 @@ import Testing
         }
     }
 
+    @Test func foldersGetTheirTimesBackUnlessSomebodyHasChangedThem() async throws {
+        try await withTemporaryFolder { target in
+            let site = "\(target)/site"
+            try Self.fill(site)
+            func folder(_ name: String) throws -> FileDescriptor {
+                try FileDescriptor.open(Array((site + name).utf8), O_RDONLY | O_DIRECTORY)
+            }
+            try #require(mkdir(site + "/busy", 0o700) == 0)
+            let names = ["", "/private", "/extra", "/busy"]
+            for name in names { try folder(name).setModified(seconds: 500, nanoseconds: 7) }
+            let helper = Self.helper(on: target)
+            let plan = UndoablePlan(
+                title: "test", target: Array(target.utf8), overwrites: true, tops: [Array(site.utf8)])
+            let tree = try await helper.begin(plan)
+            for step in Self.changes + [Self.file("busy/added")] { try await step(tree) }
+            await tree.close()
+            try folder("/busy").setModified(seconds: SystemTime().now.seconds + 60, nanoseconds: 0)
+            #expect(try await helper.undo(tree.id).problems == 0)
+            let areBack = try names.map { try folder($0).status() }.map {
+                ($0.modifiedSeconds, $0.modifiedNanoseconds) == (500, 7)
+            }
+            #expect(areBack == [true, true, true, false])
+        }
+    }
+
     @Test func announcedEntriesCostNoSync() async throws {
         try await withTemporaryFolder { target in
             let disk = try SimulatedDisk()

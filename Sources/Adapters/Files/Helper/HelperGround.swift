@@ -9,6 +9,8 @@ final class HelperGround {
     let state: HelperState
     /// Without a fence: see `UndoablePlan.tops`.
     var tops: [TreePath] = []
+    /// Of the restore that is running.
+    weak var journal: RestoreJournal?
     private(set) var hasRefused = false
     /// Root's folders that count as this restore's: new disks, and new folders on a file system without owners.
     private var adopted: Set<FileIdentity> = []
@@ -35,12 +37,17 @@ final class HelperGround {
     func place(_ path: TreePath, isFolder: Bool = false) throws(TreeError) -> (directory: FileDescriptor, name: [UInt8])
     {
         let (directory, name) = try reach(path)
+        try enter(directory, at: path.parent)
         guard fence != nil, try isOfRoot(directory), RestoreFence.isOnlyForRoot(try attributes(of: directory)) else {
             return (directory, name)
         }
         let parent = try rootFolder(directory, at: path.parent)
         if let reason = parent.refusal(isFolder: isFolder) { throw refusal(reason) }
         return (directory, name)
+    }
+
+    private func enter(_ directory: FileDescriptor, at path: TreePath) throws(TreeError) {
+        try TreeError.catching { () throws(Errno) in try journal?.enter(directory, at: path) }
     }
 
     /// The way to an entry that keeps its name.
@@ -104,6 +111,7 @@ final class HelperGround {
     /// The private folder in `top`, made if need be.
     func aside(in top: TreePath) throws(TreeError) -> (folder: FileDescriptor, path: SystemPath) {
         let parent = try folder.directory(top)
+        try enter(parent, at: top)
         let aside = try TreeError.catching { () throws(Errno) in
             try state.privateFolder(state.asideName, in: parent, creating: true)
         }

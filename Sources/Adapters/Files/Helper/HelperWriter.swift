@@ -22,6 +22,7 @@ final class HelperWriter {
             try RestoreJournal(title: title, tops: ground.tops, in: ground.state)
         }
         mover = AsideMover(ground, journal)
+        ground.journal = journal
     }
 
     /// What the fence lets an entry have, and notes on the rest.

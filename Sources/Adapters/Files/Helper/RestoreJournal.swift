@@ -21,6 +21,8 @@ final class RestoreJournal {
         case expected([Expected])
         /// A large file, whose beginning waits under another name if the restore fails.
         case beganPart(RawText)
+        /// The modification time of a folder, before entries in it changed. The first one for a folder counts.
+        case enteredFolder(RawText, modified: Int64, nanoseconds: UInt32)
     }
 
     struct Expected: Codable, Sendable {
@@ -40,6 +42,7 @@ final class RestoreJournal {
     /// An undo takes what has this name for the successor of what lies aside.
     private var lastSetAside: RawText?
     private static let expectedMax = 50_000
+    private var entered: Set<TreePath> = []
     private var counts = (written: 0, setAside: 0, bytes: Int64(0))
 
     init(title: String, tops: [TreePath], in state: HelperState) throws(Errno) {
@@ -52,7 +55,7 @@ final class RestoreJournal {
         try state.save(record)
     }
 
-    /// - Parameter isMinor: it changes only the time of a folder, which an undo does not bring back anyway.
+    /// - Parameter isMinor: it changes only the time of a folder, which is not worth a sync.
     func add(_ step: Step, bytes: Int64 = 0, isMinor: Bool = false) throws(Errno) {
         try append(step)
         hasChanges = true
@@ -67,9 +70,20 @@ final class RestoreJournal {
         case .setAside(let path, _, _):
             (counts.setAside, counts.bytes) = (counts.setAside + 1, counts.bytes + bytes)
             (lastSetAside, canBeLost) = (path, true)
-        case .removedFolder, .changedFolder, .beganPart, .began, .expected: break
+        case .removedFolder, .changedFolder, .beganPart, .began, .expected, .enteredFolder: break
         }
         if !canBeLost { try file.sync() }
+    }
+
+    /// To be called before an entry of the folder changes. By itself this is no change, and a power cut may lose it.
+    func enter(_ directory: FileDescriptor, at path: TreePath) throws(Errno) {
+        // Forgetting any only costs a second step.
+        if entered.count > Self.expectedMax { entered = [] }
+        guard entered.insert(path).inserted else { return }
+        let status = try directory.status()
+        try append(
+            .enteredFolder(
+                RawText(absolute: path), modified: status.modifiedSeconds, nanoseconds: status.modifiedNanoseconds))
     }
 
     func expect(_ entries: [Expected]) throws(Errno) {

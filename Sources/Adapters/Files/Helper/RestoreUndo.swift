@@ -35,12 +35,14 @@ struct RestoreUndo {
         let writer = try HelperWriter(ground, title: "Undo of: \(record.title)", overwrites: true, isUndo: true)
         defer { writer.close() }
         var undo = RestoreUndo(ground: ground, writer: writer, record: record)
+        let times = try FolderTimes(journal, of: record, on: ground)
         try RestoreJournal.readBackwards(journal) { undo.takeBack($0) }
         undo.isJournalled = false
         for position in record.asideFolders.indices { undo.takeBackUnrecorded(below: .base, from: position) }
         if undo.wasInterrupted, tops == nil { undo.report.wasInterrupted = true }
         undo.hasReachedLogs = true
         for step in undo.logs { undo.takeBack(step) }
+        times.bringBack()
         try writer.sync()
         undo.record.isUndone = undo.report.problems == 0
         try TreeError.catching { [undone = undo.record] () throws(Errno) in try ground.state.save(undone) }
@@ -53,7 +55,7 @@ struct RestoreUndo {
         case .made(let path, _, _, _, _), .madeFolder(let path), .setAside(let path, _, _), .removedFolder(let path, _),
             .changedFolder(let path, _), .beganPart(let path):
             text = path
-        case .began: return
+        case .began, .enteredFolder: return
         case .expected(let entries): return takeBack(unrecorded: wasInterrupted ? entries : [])
         }
         do throws(TreeError) { try takeBack(step, at: try text.absolutePath()) } catch { note(error, about: text) }
@@ -175,7 +177,7 @@ struct RestoreUndo {
             try bringBack(path, from: aside, wasOpen: wasOpen)
             waiting.remove(path)
         case .beganPart: removeLeftovers(in: path.parent)
-        case .began, .expected: break
+        case .began, .expected, .enteredFolder: break
         case .removedFolder(_, let attributes):
             guard try writer.makeDirectory(path, isReset: false) == .made else { return }
             _ = try writer.finishDirectory(path, attributes.value)
