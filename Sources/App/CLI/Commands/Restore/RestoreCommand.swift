@@ -67,7 +67,8 @@ struct RestoreCommand: Command {
               --exclude PATTERN, -e   skip matching files and folders; may be repeated
               --owners HOW        "numbers" (default) keeps the saved user and group ids; "names" uses the
                                   ids that the saved names have on this machine
-              --dry-run, -n       only show what would be restored; -v lists each entry
+              --dry-run, -n       only show what would be restored, and name what would be replaced or
+                                  deleted; -v lists each entry
               --from PLACE        read first from a disk that a friend handed back, or from any own store
                                   that is not configured; what it lacks comes from the usual places
             \(StoreOptions.sourceHelp)
@@ -165,19 +166,29 @@ extension RestoreCommand {
             return try session.conclude(
                 report, text: report.text(.current) + report.deletion(.current), report.shortfall)
         }
-        let report = try await session.list(RestoreChangesRequest(request, isByRoot: ProcessUser.hasRightsOfRoot)) {
-            entries in
-            for entry in entries { output.result(entry, text: "would delete \(SafeText.line(entry.path.text))") }
+        var changes = RestoreChangesRequest(request, isByRoot: ProcessUser.hasRightsOfRoot)
+        changes.listsReplaced = listsReplaced(session)
+        let report = try await session.list(changes) { entries in
+            for entry in entries { output.result(entry, text: Self.line(of: entry)) }
         }
         output.result(report, text: report.text)
     }
 
     private func preview(_ selection: RestoreSelection, _ session: Session) async throws {
         let output = session.output
-        let request = RestorePreviewRequest(selection, lists: session.options.verbosity > 0)
+        var request = RestorePreviewRequest(selection, lists: session.options.verbosity > 0)
+        request.listsReplaced = listsReplaced(session)
         let report = try await session.list(request) { entries in
-            for entry in entries { output.result(entry, text: SafeText.line(entry.path.text)) }
+            for entry in entries { output.result(entry, text: Self.line(of: entry)) }
         }
         output.result(report, text: report.text(.current))
+    }
+
+    /// Scripts that read JSON get no lines that they have not asked for.
+    private func listsReplaced(_ session: Session) -> Bool { !session.options.json || session.options.verbosity > 0 }
+
+    private static func line(of entry: EntryReport) -> String {
+        let action = entry.change.map { $0 == .removed ? "would delete " : "would replace " } ?? ""
+        return action + SafeText.line(entry.path.text)
     }
 }

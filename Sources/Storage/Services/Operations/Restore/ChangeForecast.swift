@@ -10,7 +10,11 @@ struct ChangeForecast {
     /// Places where replaced files would be kept: the top of each snapshot, and a folder on each disk.
     let folders: Set<SystemPath>
 
-    init(of selection: RestoreSelection, fence: RestoreFence?, in node: NodeServices, emit: Emit) async throws {
+    /// - Parameter listsReplaced: emits each entry that would be replaced.
+    init(
+        of selection: RestoreSelection, fence: RestoreFence?, listsReplaced: Bool = false, in node: NodeServices,
+        emit: @escaping Emit
+    ) async throws {
         let (owner, request) = (try node.owner(), selection.restore)
         let all = try await request.parts(of: owner)
         let parts = all.filter { request.refusal(of: $0.choice.snapshot, called: $0.name) == nil }
@@ -18,6 +22,7 @@ struct ChangeForecast {
         var tally = ChangeTally(
             tree: owner.tree, helper: try node.requiredHelper(),
             forecast: fence.map { FenceForecast($0, tree: owner.tree) }, target: target, overwrites: request.overwrite)
+        if listsReplaced { tally.listing = EntryListing(emit) }
         var warnings: [String] = []
         for part in parts {
             try await part.choice.warn(owner, emit: emit)
@@ -30,6 +35,7 @@ struct ChangeForecast {
             }
             warnings += await heirs.warnings(annex, accounts, in: owner.context)
         }
+        try await tally.listing?.flush()
         (choices, self.target, report) = (all.map(\.choice), target, tally.report)
         folders = Set((parts.flatMap(\.choice.snapshot.roots) + tally.firstFolders).map(target.appending))
         if !warnings.isEmpty { report.warnings = warnings }
@@ -44,6 +50,7 @@ private struct ChangeTally {
     let target: SystemPath
     let overwrites: Bool
     var report = RestoreChangesReport()
+    var listing: EntryListing?
     /// A folder that is not there, so that nothing in it needs a look.
     var missing: TreePath?
     /// The folder of the last entry that needed space, and its place among the disks.
@@ -64,9 +71,7 @@ private struct ChangeTally {
             return true
         }
         let (kind, size) = (SourceEntry.Kind(entry.kind), entry.original == nil ? entry.size : 0)
-        if let found, found.kind == kind, kind != .file || found.stamp.size == entry.size,
-            found.attributes.differences(from: attributes, isLink: kind != .file).isEmpty
-        {
+        if found?.matches(entry, attributes) == true {
             // SQLite's log has the changes that a database's file lacks, and the restore moves it aside.
             let log = place + Array("-wal".utf8)
             if overwrites, size > 0, size % 512 == 0, let found = try? await tree.entry(at: log), found.stamp.size > 0 {
@@ -84,6 +89,10 @@ private struct ChangeTally {
             return false
         }
         if found == nil { report.added.add(place, size) } else { report.replaced.add(place, size) }
+        if found != nil, listing != nil {
+            let replaced = EntryReport(replacing: entry, in: target)
+            try await listing?.add(replaced)
+        }
         try await count(size, in: missing.flatMap { $0.contains(entry.path) ? $0 : nil } ?? entry.path.parent)
         return true
     }
@@ -100,6 +109,21 @@ private struct ChangeTally {
             last = report.disks.firstIndex { $0.mount == name }.map { (folder, $0) }
         }
         if let last { report.disks[last.disk].neededBytes += (size + 4095) / 4096 * 4096 }
+    }
+}
+
+extension SourceEntry {
+    /// Whether a restore would take it for the saved entry, as far as can be told without reading it.
+    func matches(_ entry: SnapshotEntry, _ saved: EntryAttributes) -> Bool {
+        kind == Kind(entry.kind) && (kind != .file || stamp.size == entry.size)
+            && attributes.differences(from: saved, isLink: kind != .file).isEmpty
+    }
+}
+
+extension EntryReport {
+    init(replacing entry: SnapshotEntry, in target: SystemPath) {
+        self.init(entry, base: target)
+        change = .content
     }
 }
 

@@ -10,6 +10,8 @@ package struct RestoreChangesRequest: Operation {
 
     /// Root would restore, whom the helper's fence does not bind.
     package var isByRoot: Bool
+    /// Also emits the entries that would be replaced.
+    package var listsReplaced: Bool?
 
     package init(_ wanted: UndoableRestoreRequest, isByRoot: Bool = false) {
         (self.wanted, self.isByRoot) = (wanted, isByRoot)
@@ -18,7 +20,8 @@ package struct RestoreChangesRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreChangesReport {
         let (owner, selection) = (try node.owner(), wanted.selection)
         let fence = isByRoot ? nil : try await node.requiredHelper().fence()
-        let forecast = try await ChangeForecast(of: selection, fence: fence, in: node, emit: emit)
+        let forecast = try await ChangeForecast(
+            of: selection, fence: fence, listsReplaced: listsReplaced == true, in: node, emit: emit)
         let (choices, target) = (forecast.choices, forecast.target)
         var report = forecast.report
         guard wanted.deletes else { return report }

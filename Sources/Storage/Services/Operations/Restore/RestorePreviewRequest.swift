@@ -9,6 +9,8 @@ package struct RestorePreviewRequest: Operation {
     package var selection: RestoreSelection
     /// Emits every entry.
     package var lists: Bool
+    /// Emits those that --overwrite would replace, with their paths in the target.
+    package var listsReplaced: Bool?
 
     package init(_ selection: RestoreSelection, lists: Bool) { (self.selection, self.lists) = (selection, lists) }
 
@@ -49,12 +51,20 @@ package struct RestorePreviewRequest: Operation {
         func isSelected(_ path: TreePath) -> Bool {
             filter.matches(path) && (choice.paths.isEmpty || choice.paths.contains { $0.contains(path) })
         }
+        let annex = try await owner.browser.annex(of: choice.snapshot)
+        let accounts = request.mapsOwners == true ? await AccountMap(annex, in: owner.context) : AccountMap()
         var brought: Set<TreePath> = []
         var listing = EntryListing(emit)
         var heirs = AccountHeirs()
         try await part.walk(selection, in: owner.browser) { entry in
             heirs.count(entry.attributes)
             if lists { try await listing.add(EntryReport(entry, base: choice.snapshot.base)) }
+            if listsReplaced == true, request.overwrite, entry.kind != .directory, let target,
+                let found = try? await owner.tree.entry(at: target.appending(entry.path)),
+                !found.matches(entry, accounts.apply(to: entry.attributes))
+            {
+                try await listing.add(EntryReport(replacing: entry, in: target))
+            }
             // Of the names of one file, the first that is selected brings the content.
             let isFirst = entry.original.map { !isSelected($0) && brought.insert($0).inserted } ?? true
             guard entry.kind == .file, isFirst else { return }
@@ -63,8 +73,6 @@ package struct RestorePreviewRequest: Operation {
             if let target, (try? await owner.tree.resolve(target.appending(entry.path))) != nil { report.existing += 1 }
         }
         try await listing.flush()
-        let annex = try await owner.browser.annex(of: choice.snapshot)
-        let accounts = request.mapsOwners == true ? await AccountMap(annex, in: owner.context) : AccountMap()
         for warning in await heirs.warnings(annex, accounts, in: owner.context) {
             emit(.note(NoteReport(isWarning: true, text: warning)))
         }
