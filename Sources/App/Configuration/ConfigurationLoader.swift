@@ -30,9 +30,15 @@ package enum ConfigurationLoader {
                 name: name, directory: directory.isEmpty ? "/" : String(directory),
                 bytes: try BoundedFile.read(path, sizeMax: sizeMax))
         }
-        let configuration = try Configuration.resolve(
-            file: file, environment: environment, overrides: overrides, paths: paths)
-        return LoadedConfiguration(configuration: configuration, file: path)
+        do throws(ConfigurationError) {
+            let configuration = try Configuration.resolve(
+                file: file, environment: environment, overrides: overrides, paths: paths)
+            return LoadedConfiguration(configuration: configuration, file: path)
+        } catch {
+            var error = error
+            error.isOfSavedFile = error.problems.contains { if case .file = $0.origin { true } else { false } }
+            throw error
+        }
     }
 
     /// The file that `load` would read, absolute, or nil. A named file is returned whether it exists or not.

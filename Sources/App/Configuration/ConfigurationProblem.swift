@@ -32,6 +32,8 @@ package struct ConfigurationProblem: Sendable, Equatable, CustomStringConvertibl
 package struct ConfigurationError: Error, Sendable, Equatable, CustomStringConvertible {
     /// Never empty.
     package let problems: [ConfigurationProblem]
+    /// The file on disk is at fault, and not a change that has yet to be saved.
+    var isOfSavedFile = false
 
     /// One line for each problem.
     package var description: String { problems.map(\.description).joined(separator: "\n") }
@@ -39,8 +41,9 @@ package struct ConfigurationError: Error, Sendable, Equatable, CustomStringConve
 
 extension ConfigurationError: ExplainedError {
     package var failure: Failure {
-        Failure(
+        let way = isOfSavedFile ? ", or go back to the last file that worked with `quloud fix config`" : ""
+        return Failure(
             .usage, problems.map(\.description),
-            hint: "correct the value; `quloud config example` explains every key")
+            hint: "correct the value\(way); `quloud config example` explains every key")
     }
 }

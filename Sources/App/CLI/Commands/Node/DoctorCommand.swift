@@ -47,8 +47,7 @@ extension DoctorCommand {
             return findings + others
         } catch {
             let failure = Failure(explaining: error)
-            let way = error is ConfigurationError ? "; `quloud fix config` goes back to the last file that worked" : ""
-            return failure.messages.map { Finding(.attention, "configuration", $0, hint: (failure.hint ?? "") + way) }
+            return failure.messages.map { Finding(.attention, "configuration", $0, hint: failure.hint ?? "") }
         }
     }
 
