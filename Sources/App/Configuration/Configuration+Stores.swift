@@ -27,6 +27,9 @@ extension Configuration {
         let port = HostAndPort(broker.listen, allowingPortZero: true)?.port
         return !stores.isEmpty && fabric.broker == .embedded && !broker.isShared && port == 0
     }
+
+    /// Its broker admits others without an invitation: on loopback, or with the operator's own certificate.
+    package var runsUnlistedBroker: Bool { fabric.broker == .embedded && !broker.isShared && !needsNoBroker }
 }
 
 extension Configuration.Store {

@@ -32,9 +32,13 @@ struct NodeEnvironment: Sendable {
     }
 
     /// The same, or it is a broker host that nobody has joined yet.
-    func isAlone(_ configuration: Configuration) -> Bool {
-        guard configuration.runsSharedBroker else { return isSolitary(configuration) }
-        let hasMembers = friends.roster?.members.contains { $0.node != keys.id } ?? false
+    /// - Parameter hasMetHolder: for a broker that keeps no list of members, such as one on loopback.
+    func isAlone(_ configuration: Configuration, hasMetHolder: Bool) -> Bool {
+        guard configuration.fabric.broker == .embedded, !configuration.needsNoBroker else {
+            return isSolitary(configuration)
+        }
+        let isListed = friends.roster?.members.contains { $0.node != keys.id } ?? false
+        let hasMembers = configuration.runsSharedBroker ? isListed : hasMetHolder
         return !configuration.stores.isEmpty && !hasMembers && !configuration.strangers.store && !isRecovery
     }
 

@@ -23,6 +23,7 @@ struct OwnerComponent: Component {
     let keeper = Latest<StoreKeeper?>(nil)
     /// What the owner runs with.
     let applied = Latest(Configuration())
+    let hasMetHolder = Latest(false)
 
     /// A daemon's owner also serves while the broker is away.
     var needs: [ComponentName] {
@@ -50,6 +51,8 @@ struct OwnerComponent: Component {
             }
             applied.set(configuration)
             keeper.set(stores)
+            if try await !role.service.context.holdingNodes().isEmpty { meetHolder(role) }
+            if environment.purpose == .command(needsFabric: true) { await lookForHolders(role) }
             if environment.isDaemon { role.service.sets.expectFirstBackups(at: role.service.context.time.uptime) }
             slot.set(role)
             do { try await retirement.catchUp() } catch {
@@ -58,9 +61,11 @@ struct OwnerComponent: Component {
             await giveUpFormerPeers(of: role.service, configuration)
             startup.ready()
             async let following: Void = followMembers(of: role)
+            async let watching: Void = awaitFirstHolder(role)
             async let examining: Void = followSets(with: stores)
             try await role.finishOpening(with: lateCheck)
             await following
+            await watching
             await examining
         } catch {
             failure = error
@@ -102,11 +107,43 @@ struct OwnerComponent: Component {
 
     /// With its first member, a node that was alone begins to ask for the quorum. Runs until cancelled.
     private func followMembers(of role: OwnerRole) async {
-        await environment.friends.current.follow { _ in
-            let (service, settings) = (role.service, settings(applied.value))
-            guard settings.isAlone != service.context.settings.isAlone else { return }
-            role.current.set(
-                service.reconfigured(settings, tree: service.tree, folders: service.folders, plan: service.plan))
+        await environment.friends.current.follow { _ in reconsiderQuorum(of: role) }
+    }
+
+    private func reconsiderQuorum(of role: OwnerRole) {
+        let (service, settings) = (role.service, settings(applied.value))
+        guard settings.isAlone != service.context.settings.isAlone else { return }
+        role.current.set(
+            service.reconfigured(settings, tree: service.tree, folders: service.folders, plan: service.plan))
+    }
+
+    private func meetHolder(_ role: OwnerRole) {
+        hasMetHolder.set(true)
+        reconsiderQuorum(of: role)
+    }
+
+    /// A broker without a list of members does not say who has joined, so a node that is alone on it has to ask.
+    private func lookForHolders(_ role: OwnerRole) async {
+        let context = role.service.context
+        guard context.settings.isAlone, applied.value.runsUnlistedBroker else { return }
+        var settings = context.settings
+        settings.isAlone = false
+        do {
+            if try await !Discovery(context.with(settings)).holders().isEmpty { meetHolder(role) }
+        } catch {
+            environment.logger.tellFailure(of: "looking for holders", error)
+        }
+    }
+
+    /// Runs until cancelled.
+    private func awaitFirstHolder(_ role: OwnerRole) async {
+        guard environment.isDaemon else { return }
+        await environment.configuration.follow { configuration in
+            var backoff = Backoff(.seconds(1), upTo: .seconds(30))
+            while configuration.runsUnlistedBroker, !configuration.stores.isEmpty, !hasMetHolder.value {
+                await lookForHolders(role)
+                guard (try? await Task.sleep(for: backoff.next())) != nil else { return }
+            }
         }
     }
 
@@ -155,7 +192,7 @@ struct OwnerComponent: Component {
     private func settings(_ configuration: Configuration) -> OwnerSettings {
         var settings = OwnerSettings(configuration)
         settings.strangers = strangers.value
-        settings.isAlone = environment.isAlone(configuration)
+        settings.isAlone = environment.isAlone(configuration, hasMetHolder: hasMetHolder.value)
         let isRescued = network.transport.value?.isRescued == true
         guard isRescued || network.isCutOff.value else { return settings }
         // This process will never have a broker, so it must not wait for one.
