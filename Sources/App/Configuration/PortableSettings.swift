@@ -64,6 +64,12 @@ package struct PortableSettings: Sendable {
         Self.changed(Self.keys, in: configuration)
     }
 
+    package var withoutPublicHost: PortableSettings {
+        var rest = configuration
+        rest.broker.publicHost = ""
+        return PortableSettings(rest)
+    }
+
     package var backups: [Configuration.Backup] { configuration.backups }
     package var storesWithStrangers: Bool { configuration.strangers.store }
     package var notifies: [Configuration.Notify] { configuration.notifies }
@@ -94,7 +100,7 @@ package struct PortableSettings: Sendable {
         }.joined()
     }
 
-    private static func changed(
+    static func changed(
         _ keys: [ConfigurationKey], in configuration: Configuration
     ) -> [(key: ConfigurationKey, value: ConfigurationValue)] {
         keys.map { (key: $0, value: $0.read(configuration)) }.filter { $0.value != $0.key.defaultValue }

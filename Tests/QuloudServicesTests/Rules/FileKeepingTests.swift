@@ -97,6 +97,26 @@ import Testing
         }
     }
 
+    @Test func nothingReplacesWhatALateSourceMayBring() async throws {
+        try await Home.with(holders: 2) { home in
+            home.settings.namesSources = true
+            home.restart()
+            try await propose("saved", in: home)
+            try await home.node().owner().propose(settings: [1])
+            try await home.backUp()
+            home.holders[0].connection.setCut(true)
+            _ = try await recovered(in: home)
+            let owner = try await home.node().owner()
+            try #require(try await owner.awaitsSources())
+            try await propose("outdated", in: home)
+            try await owner.propose(settings: [2])
+            home.holders[0].connection.setCut(false)
+            try await home.backUp()
+            #expect(try await recovered(in: home)[token] == .bytes(Array("saved".utf8)))
+            #expect(try await home.catalog.savedSettings() == [1])
+        }
+    }
+
     @Test func aRepairCopiesItToANewHolder() async throws {
         try await Home.with { home in
             try await propose("secret", in: home)

@@ -177,6 +177,21 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
         }
     }
 
+    package func remember(forgotten: [ForgottenSnapshot]) throws(CatalogError) {
+        guard !forgotten.isEmpty else { return }
+        try write { (database) throws(DatabaseError) in
+            for one in forgotten {
+                let isKnown = try database.first("SELECT 1 FROM snapshots WHERE id = ?", .id(one.snapshot.id)) { _ in
+                    true
+                }
+                guard isKnown != true else { continue }
+                try Self.insert(one.snapshot, database)
+                try database.run(
+                    "UPDATE snapshots SET forgotten_at = ? WHERE id = ?", .time(one.at), .id(one.snapshot.id))
+            }
+        }
+    }
+
     private static func snapshots(
         _ condition: String, _ database: Database
     ) throws(DatabaseError) -> [ForgottenSnapshot] {

@@ -247,6 +247,9 @@ struct NodeFix {
         let words = try await phrase()
         let key = OwnerKeyFile(path: directory.ownerKey)
         let passphrase = (try? key.isLocked) == true ? try await key.open(PassphraseSource(configuration)).lock : nil
+        // A recovery that was interrupted may have been setting up a new machine.
+        let setup = NodeSetup(
+            configuration: configuration, overriding: [], file: file, isMending: !directory.isRecovering)
         if isKeyLost {
             let lock = try Self.lock(directory)
             defer { lock.close() }
@@ -254,13 +257,12 @@ struct NodeFix {
         }
         let before = Set(Self.asideCatalogs(in: directory))
         do {
-            report.recovery = try await QuloudNode.recover(
-                words: words, configuration: configuration, overriding: [], configurationFile: file, logger: logger
-            ) { [emit, keepsPassphrase = passphrase != nil] event in
-                if keepsPassphrase, case .note(let note) = event, note.event == .keyUnlocked {
-                    return
-                }
+            let telling: Emit = { [emit, keepsPassphrase = passphrase != nil] event in
+                if keepsPassphrase, case .note(let note) = event, note.event == .keyUnlocked { return }
                 emit(event)
+            }
+            report.recovery = try await QuloudNode.explained {
+                try await setup.recover(words: words, RecoverRequest(), logger: logger, emit: telling)
             }
         } catch let failure as Failure {
             guard failure.kind == .notFound, !isKeyLost else { throw failure }

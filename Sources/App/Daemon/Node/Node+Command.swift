@@ -49,11 +49,16 @@ extension Node {
         func attempt() async throws -> Value {
             try await with(configuration, for: .command(needsFabric: withFabric), logger: logger) { node in
                 hasOpened = true
-                if withFabric {
-                    if isMember { await node.follower.ask() }
-                    await RecoveryUpkeep(node.owner.value?.service, node.environment)?.proposeSettings()
-                }
-                return try await body(node.services)
+                guard withFabric else { return try await body(node.services) }
+                if isMember { await node.follower.ask() }
+                let upkeep = { RecoveryUpkeep(node.owner.value?.service, node.environment) }
+                var isOutdated = false
+                await upkeep()?.takeLateSettings { isOutdated = true }
+                if !isOutdated { await upkeep()?.proposeSettings() }
+                let value = try await body(node.services)
+                // The command may have been the first to hear from a source of a recovery.
+                await upkeep()?.takeLateSettings()
+                return value
             }
         }
         do {

@@ -10,11 +10,10 @@ import QuloudSystem
 
 /// Keeps an owner recoverable, reports where it is not, and finishes what a recovery left to the running node.
 struct RecoveryUpkeep: Sendable {
-    private let owner: OwnerService
-    private let configuration: Configuration
-    private let directory: DataDirectory
-
-    private let logger: Logger
+    let owner: OwnerService
+    let configuration: Configuration
+    let directory: DataDirectory
+    let logger: Logger
 
     /// nil without an owner that may write.
     init?(_ owner: OwnerService?, _ environment: NodeEnvironment) {
@@ -29,17 +28,26 @@ struct RecoveryUpkeep: Sendable {
 
     /// The next catalog head takes them along. Status reports them as unsaved until then, also if this fails.
     func proposeSettings() async {
-        do { try await owner.propose(settings: settings) } catch {
-            logger.tellFailure(of: "saving the settings", error)
+        if !directory.awaitsSettings {
+            do {
+                try await owner.propose(settings: settings)
+                try directory.closeInheritance(for: configuration)
+            } catch {
+                logger.tellFailure(of: "saving the settings", error)
+            }
         }
         do { try await owner.proposeRole(in: configuration) } catch {
             logger.tellFailure(of: "saving the role in the network", error)
         }
-        await owner.proposeFiles(of: configuration)
+        await proposeFiles()
         // Those of an earlier release, or from a time when the owner role was not running.
         do { try await owner.propose(expelled: try directory.state.strangers.read()?.expelled ?? []) } catch {
             logger.tellFailure(of: "saving the expelled strangers", error)
         }
+    }
+
+    private func proposeFiles() async {
+        if !directory.awaitsSettings { await owner.proposeFiles(of: configuration) }
     }
 
     func gaps() async -> [RecoveryGap] {
@@ -52,7 +60,10 @@ struct RecoveryUpkeep: Sendable {
         let held = try RestoreHold(in: directory.state).heldSets(among: try await owner.context.catalog.snapshots())
         let remainders = try RestoreHold(in: directory.state).remainders()
         let waiting = configuration.backups.filter { !$0.schedule.isEmpty && held.contains($0.name) }
-        return try await owner.recoveryGaps(settings: settings)
+        // Status names a damaged file by itself.
+        let withheld = (try? directory.inheritance.read())?.undecided(in: configuration).values.map(\.title) ?? []
+        let unapplied = withheld.sorted().map { RecoveryGap(.withheld, name: $0, file: directory.recoveredSettings) }
+        return try await owner.recoveryGaps(settings: settings) + unapplied
             + (try isBrokerKeyAtRisk ? [RecoveryGap(.brokerKey)] : [])
             + waiting.map { RecoveryGap(.awaitingRestore, name: $0.name, remainder: remainders[$0.name] ?? nil) }
     }
@@ -73,7 +84,7 @@ struct RecoveryUpkeep: Sendable {
         var backoff = Backoff(.seconds(4), upTo: .seconds(600))
         repeat {
             // A token can be replaced without a word to the node.
-            await owner.proposeFiles(of: configuration)
+            await proposeFiles()
             do { try await rebook(besides: &rebooked) } catch {
                 logger.tellFailure(of: "renewing recovered leases", error)
             }

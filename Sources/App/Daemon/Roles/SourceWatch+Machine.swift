@@ -19,14 +19,5 @@ extension SourceWatch {
         }
         readRole.set { RejoinRule.network(of: $0, for: environment.configuration.value) }
         onNewerHistory.set { try RestoreHold(in: directory.state).extend(from: $0, to: $1) }
-        // The command that recovers merges them itself. A running node does not: they may have commands that nobody has read.
-        guard !environment.isRecovery else { return }
-        onNewerSettings.set { [logger = environment.logger] stored in
-            let copy = directory.recoveredSettings
-            try AtomicFile.write(stored, to: Array(copy.utf8), permissions: 0o600, replacing: true)
-            let text =
-                "the newer history has other settings, which were not applied; compare them with yours in \(copy)"
-            logger.noting(Note(.recoveryGap, subject: "settings", text))
-        }
     }
 }

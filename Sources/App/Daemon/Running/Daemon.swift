@@ -78,6 +78,11 @@ package struct Daemon: Sendable {
                 await untilCancelled()
                 return nil
             }
+            group.addTask {
+                await followRecovery(node, reloader)
+                await untilCancelled()
+                return nil
+            }
             defer { group.cancelAll() }
             return await group.next() ?? nil
         }
@@ -133,6 +138,18 @@ package struct Daemon: Sendable {
                 .holder: .bool(isHolder), .dataDirectory: .string(node.environment.directory.path),
             ])
         ready(await node.network.provider.value?.joinLines() ?? [])
+    }
+
+    /// Ends once a recovery has the settings of its last source. A component could not do this, since it reloads.
+    private func followRecovery(_ node: Node, _ reloader: Reloader) async {
+        let upkeep = { RecoveryUpkeep(node.owner.value?.service, node.environment) }
+        var backoff = Backoff(.seconds(2), upTo: .seconds(600))
+        while node.environment.directory.awaitsSettings {
+            guard (try? await Task.sleep(for: backoff.next())) != nil else { return }
+            let hasWorked = await upkeep()?.takeLateSettings(into: file) { _ = try await reloader.reload() }
+            if hasWorked != false { backoff.reset() }
+            if !node.environment.directory.awaitsSettings { await upkeep()?.proposeSettings() }
+        }
     }
 
     private func reloadWhenAsked(_ reloader: Reloader, _ logger: Logger) async {

@@ -150,9 +150,12 @@ extension NodeSetup {
                             "store \(store.store.name): \(listing.problem); check it before you give up any snapshot"
                         emit(.note(NoteReport(isWarning: true, isNews: true, text: text)))
                     }
+                    try await owner.context.catalog.remember(forgotten: forgotten ?? [])
                     let recovery: @Sendable () async throws -> RecoverReport = {
                         if gathersStrangers { try await Self.awaitStrangers(emit: emit) }
-                        return try await services.perform(request, emit: emit)
+                        let report = try await services.perform(request, emit: emit)
+                        try await searchForgotten(in: owner.context, emit: emit)
+                        return report
                     }
                     guard let hub = $0.hosting.value?.hub else {
                         return (try await recovery(), try await Estate(owner.context))
@@ -181,7 +184,14 @@ extension NodeSetup {
     ) throws {
         guard !configuration.owner.readOnly else { return }
         var sets = configuration.backups
-        if let settings = estate.settings {
+        if isContinued || !isNewMachine, let known = try directory.inheritance.read(), known.isOpen {
+            sets = try inheritChanges(since: known, estate, &report)
+            // Snapshots that are new to this machine would count as its own, and release their sets.
+            if !isNewMachine, report.headSequence > known.head {
+                let scheduled = sets.filter { !$0.schedule.isEmpty }.map(\.name)
+                try RestoreHold(in: directory.state).hold(scheduled, after: estate.newestSnapshot)
+            }
+        } else if let settings = estate.settings {
             let back = SettingsReturn(
                 configuration: configuration, given: Set(overriding.map(\.key)), file: file,
                 paths: .current(environment: Environment.all()), isBrokerHost: configuration.runsSharedBroker,

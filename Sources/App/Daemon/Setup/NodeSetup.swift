@@ -23,6 +23,10 @@ struct NodeSetup: Sendable {
     var sources: [Configuration.Store] = []
     /// The stores have been read, and the broker runs for the members of the lost machine.
     var isForMembersOnly = false
+    /// `quloud fix`: the machine has its files and its settings, and its catalog is not to be trusted.
+    var isMending = false
+    /// The forgotten snapshots of the catalog that a recovery replaces; nil if there is none that can be read.
+    var forgotten: [ForgottenSnapshot]?
 
     var directory: DataDirectory { configuration.directory }
 
@@ -140,9 +144,12 @@ struct NodeSetup: Sendable {
         let founding = try oldWords.map { try TypedWords.root($0) } ?? root
         try directory.create()
         try await RootKeys(directory).settle(logger.noting)
-        let isContinued = try await continuesRecovery(request)
+        let isContinued = isMending ? false : try await continuesRecovery(request)
         if isContinued { try require(root, of: OwnerKeyFile(path: directory.ownerKey)) }
         let aside = isContinued ? nil : try begin(root)
+        let isNewMachine = aside == nil && !isMending
+        var setup = self
+        setup.forgotten = await forgotten(in: aside)
         let madeNode = !directory.hasNode
         let madeFabric = access(directory.fabricKey, F_OK) != 0
         // Its list of friends was lost with the machine that ran their broker. They bring it back.
@@ -159,7 +166,7 @@ struct NodeSetup: Sendable {
             if gathersFriends {
                 try directory.state.members.write(.init(MemberList(gathering: .init(since: SystemTime().now))))
             }
-            var (report, estate) = try await rebuild(request, isMarked: isPseudonym, logger: logger, emit: emit)
+            var (report, estate) = try await setup.rebuild(request, isMarked: isPseudonym, logger: logger, emit: emit)
             let hosting = try await rejoin(&report, &estate, request, root: root, logger: logger, emit: emit)
             if access(file, F_OK) != 0 {
                 try writeConfiguration()
@@ -173,12 +180,13 @@ struct NodeSetup: Sendable {
             let strangers = overriding.filter { $0.key == "strangers.store" }
             if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
             try inherit(
-                estate, isNewMachine: aside == nil, isContinued: isContinued, becomesHost: gathersFriends, &report,
+                estate, isNewMachine: isNewMachine, isContinued: isContinued, becomesHost: gathersFriends, &report,
                 emit: emit)
             report.list(hosting, in: file)
             if isPseudonym { try keepPseudonymous() }
-            try inheritStores(from: aside == nil ? estate.settings : nil, into: &report)
+            try inheritStores(from: isNewMachine ? estate.settings : nil, into: &report)
             inheritFiles(estate.files, into: &report)
+            if isNewMachine, !isContinued, !configuration.owner.readOnly { try lateSettings(estate, report).begin() }
             _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
             if let aside {
                 if (try? aside.key.isLocked) == true {

@@ -26,6 +26,7 @@ struct OwnerAside: Sendable {
 
     /// For the mark.
     var name: [UInt8] { Array(path.utf8) }
+    var catalog: String { path }
     var key: OwnerKeyFile { OwnerKeyFile(path: path + "-owner.key") }
 
     /// The key goes last, and comes back first: while it is aside, whatever has the old names is of the recovery.

@@ -42,7 +42,7 @@ extension StatusReport {
         }
         report.machine.notifierProblems = machine.notifierProblems?.map { _ in Self.hidden }
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
-            $0.kind == .unknown ? RecoveryGap(.unknown, name: Self.hidden, since: $0.since) : $0
+            [.unknown, .withheld].contains($0.kind) ? RecoveryGap($0.kind, name: Self.hidden, since: $0.since) : $0
         }
         report.machine.brokerCrowd?.source = machine.brokerCrowd?.source.map { _ in "one address" }
         report.machine.links = machine.links?.withoutAddresses

@@ -27,6 +27,12 @@ extension RecoveryGap {
                     + "no member stores the broker's key for it yet",
                 hint: "keep this node's original recovery phrase, for `quloud recover --old-words-file`, "
                     + "until a member with a current version of Quloud has been online")
+        case .withheld:
+            Finding(
+                .attention, .settingsWithheld, of: name,
+                "the recovery did not apply the lost machine's newest version of \(name)",
+                hint: "copy it from \(SafeText.line(file ?? "recovered-settings.toml")) into the configuration "
+                    + "and run `quloud reload`; to keep your own settings, delete that file")
         case .unknown:
             Finding(
                 .attention, .settingsUnsaved, "cannot check what a recovery would restore: \(name)",

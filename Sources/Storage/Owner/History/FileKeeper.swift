@@ -41,9 +41,9 @@ package struct FileKeeper: Sendable {
         return try await reference() == nil ? SavedFiles() : nil
     }
 
-    /// Has the next head name these.
+    /// Has the next head name these. Does nothing while a recovery awaits sources, which may have newer ones.
     package func propose(_ files: SavedFiles) async throws {
-        guard try await proposed() != files else { return }
+        guard try await context.catalog.awaitedSources().isEmpty, try await proposed() != files else { return }
         try await keep(files)
         for other in try await context.observed(Record.self).keys where other != subject {
             try await context.catalog.keep(nil, as: Record.kind, of: other)

@@ -241,6 +241,12 @@ package struct Recover: Sendable {
         learner: ChunkLearner
     ) async throws -> RecoverResult {
         var found = self.snapshots(in: branches)
+        if withForgotten {
+            // Stores and holders keep about one head a day, so some are known only to the catalog.
+            let holders = context.destinations.nodes { $0.recovery == .awaited }
+            let more = try await ForgottenSearch(context).retrievable(besides: found, holders: Set(holders))
+            found = (found + more).inHistoryOrder
+        }
         try await early(found)
         var unlearnt: Set<SnapshotID> = []
         // What newer ones say of a chunk is what holds.

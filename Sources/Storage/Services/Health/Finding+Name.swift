@@ -62,6 +62,7 @@ extension Finding {
         case grantFull = "grant_full"
         case leasesEnding = "leases_ending"
         case settingsUnsaved = "settings_unsaved"
+        case settingsWithheld = "settings_withheld"
         case configurationChanged = "configuration_changed"
         case logsStuck = "logs_stuck"
         case keepAmbiguous = "keep_ambiguous"
@@ -186,6 +187,7 @@ extension Finding.Name {
         case .grantFull: ("store", "A member has used up its quota on this node.")
         case .leasesEnding: ("store", "A member's leases on this node expire soon, or have expired.")
         case .settingsUnsaved: ("recovery", "A recovery would not bring back the current settings.")
+        case .settingsWithheld: ("recovery", "A recovery has found newer settings, and has not applied all of them.")
         case .configurationChanged: ("node", "The configuration file has been edited, but not reloaded.")
         case .logsStuck:
             ("logs", "Events are not reaching the holders, or the custody log has not been fully recovered.")

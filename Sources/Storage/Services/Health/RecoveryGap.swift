@@ -9,19 +9,26 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
         case brokerKey
         /// The schedule of a set waits until its files are restored.
         case awaitingRestore
+        /// A later source of a recovery has a newer setting, which was not applied.
+        case withheld
         /// It could not be checked.
         case unknown
     }
 
     package var kind: Kind
-    /// The member or backup set concerned; for `unknown`, the reason.
+    /// The member, backup set or setting concerned; for `unknown`, the reason.
     package var name: String?
     /// When the node started trying to fix it.
     package var since: Int64?
     /// For `awaitingRestore`: what the last restore in place did not bring back.
     package var remainder: RestoreRemainder?
+    /// For `withheld`: the file that has the newer settings.
+    package var file: String?
 
-    package init(_ kind: Kind, name: String? = nil, since: Int64? = nil, remainder: RestoreRemainder? = nil) {
+    package init(
+        _ kind: Kind, name: String? = nil, since: Int64? = nil, remainder: RestoreRemainder? = nil, file: String? = nil
+    ) {
+        self.file = file
         (self.kind, self.name, self.since, self.remainder) = (kind, name, since, remainder)
     }
 }

@@ -4,8 +4,10 @@ import QuloudOwner
 
 /// What an owner keeps with its holders so that a recovery can set the next machine up like this one.
 extension OwnerService {
-    /// Proposes the settings for the custody log, unless it has them already.
+    /// Proposes the settings for the custody log, unless it has them already. While a recovery awaits sources, they
+    /// would replace newer ones that it has yet to find.
     package func propose(settings: [UInt8]) async throws {
+        guard try await !awaitsSources() else { return }
         guard try await context.catalog.savedSettings(orProposed: true) ?? [] != settings else { return }
         try await propose(SettingsPart.split(settings).map { .settingsSaved($0) })
     }

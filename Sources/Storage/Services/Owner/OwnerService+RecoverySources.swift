@@ -14,7 +14,6 @@ extension OwnerService {
         try await taking(.alone, observer) { observer in
             let isContinued = try await awaitsSources()
             let before = try await context.catalog.allSnapshots()
-            let settings = isContinued ? try await context.catalog.savedSettings() : nil
             let recovery = Recover(
                 isContinued ? await hearingContext() : context, observer: observer, withoutList: withoutList,
                 withForgotten: withForgotten, members: members
@@ -24,7 +23,7 @@ extension OwnerService {
                 try await early(found)
             }
             let result = try await history.watching { try await recovery.run() }
-            if isContinued { try await announceChanges(since: before, settings, result) }
+            if isContinued { try sources.onNewerHistory.value(before, result.snapshots) }
             try await noteRecovery(hearing: result.heard, observer)
             try await raiseRedundancy(afterLearning: context.catalog.allSnapshots())
             return result
@@ -116,14 +115,6 @@ extension OwnerService {
             sources.problems.update { for id in heard { $0[id] = problem } }
             throw error
         }
-    }
-
-    private func announceChanges(since snapshots: [Snapshot], _ settings: [UInt8]?, _ result: RecoverResult)
-        async throws
-    {
-        try sources.onNewerHistory.value(snapshots, result.snapshots)
-        guard let newer = try await context.catalog.savedSettings(), newer != settings else { return }
-        try sources.onNewerSettings.value(newer)
     }
 
     private func noteRecovery(hearing heard: Set<NodeID>, _ observer: Observer) async throws {

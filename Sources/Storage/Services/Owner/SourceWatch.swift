@@ -17,8 +17,6 @@ package final class SourceWatch: Sendable {
     package let readRole = Latest<@Sendable (NetworkRole) -> FormerNetwork?>({ _ in nil })
     /// Called with the snapshots before and after, when a source changes a recovered history. It may be called again.
     package let onNewerHistory = Latest<@Sendable ([Snapshot], [Snapshot]) throws -> Void>({ _, _ in })
-    /// Called with the settings of such a history, if they differ from those before.
-    package let onNewerSettings = Latest<@Sendable ([UInt8]) throws -> Void>({ _ in })
     /// Why the history of a source that has answered could not be taken.
     let problems = Latest<[NodeID: String]>([:])
     let hearing = AsyncLock()

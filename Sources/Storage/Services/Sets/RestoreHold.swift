@@ -37,6 +37,12 @@ package struct RestoreHold: Sendable {
         try file.write((snapshot, Dictionary(sets.map { ($0, nil) }, uniquingKeysWith: { $1 })))
     }
 
+    /// For sets that get their schedule later than the recovery began.
+    package func hold(also added: Set<String>) throws {
+        guard !added.isEmpty, let (snapshot, sets) = try file.read() else { return }
+        try file.write((snapshot, sets.merging(added.map { ($0, nil) }) { known, _ in known }))
+    }
+
     func release(_ restored: String) throws {
         guard let (snapshot, sets) = try file.read() else { return }
         try file.write((snapshot, sets.filter { $0.key != restored }))

@@ -19,6 +19,10 @@ extension MountedCatalog: SnapshotCatalog {
         try await look()
         return try await inner.forgotten()
     }
+    func remember(forgotten: [ForgottenSnapshot]) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in try await inner.remember(forgotten: forgotten) }
+    }
     func allSnapshots() async throws(CatalogError) -> [Snapshot] {
         try await look()
         return try await inner.allSnapshots()

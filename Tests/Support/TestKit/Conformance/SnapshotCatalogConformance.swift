@@ -135,6 +135,12 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try require(
             try await catalog.snapshots(), is: [snapshots[0], snapshots[2]], "snapshots, one of them brought back")
         try require(try await catalog.forgotten(), is: [forgotten[1]], "the one that is still forgotten")
+        let earlier = (snapshots + [Sample.snapshot(4, at: 1)]).map {
+            ForgottenSnapshot($0, at: Timestamp(seconds: 40))
+        }
+        try await catalog.remember(forgotten: earlier)
+        try require(try await catalog.forgotten(), is: [forgotten[1], earlier[3]], "with one of an earlier catalog")
+        try require(try await catalog.snapshots(), is: [snapshots[0], snapshots[2]], "snapshots, which stay")
         let later = Timestamp(seconds: 51).advanced(by: Limits.leaseMax)
         try await advance(6, adding: [], forgetting: [], at: later.seconds)
         try require(try await catalog.forgotten(), is: [], "forgotten snapshots that nobody remembers")

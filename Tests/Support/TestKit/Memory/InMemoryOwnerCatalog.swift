@@ -269,6 +269,14 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
         }
     }
 
+    package func remember(forgotten: [ForgottenSnapshot]) async throws(CatalogError) {
+        state.withLock { state in
+            for one in forgotten where state.snapshots[one.snapshot.id] == nil {
+                state.forgotten[one.snapshot.id] = state.forgotten[one.snapshot.id] ?? one
+            }
+        }
+    }
+
     package func allSnapshots() async throws(CatalogError) -> [Snapshot] {
         state.withLock { Array($0.snapshots.values).inHistoryOrder }
     }

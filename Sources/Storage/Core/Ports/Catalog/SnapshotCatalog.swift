@@ -97,6 +97,8 @@ package protocol SnapshotCatalog: Sendable {
     ) async throws(CatalogError) -> Bool
     /// Snapshots that were forgotten, in order of their numbers. After a lease's longest time nobody remembers them.
     func forgotten() async throws(CatalogError) -> [ForgottenSnapshot]
+    /// Adds forgotten snapshots of an earlier catalog. Those that it knows, forgotten or not, stay as they are.
+    func remember(forgotten: [ForgottenSnapshot]) async throws(CatalogError)
     /// With the partial ones, `inHistoryOrder`.
     func allSnapshots() async throws(CatalogError) -> [Snapshot]
     func head() async throws(CatalogError) -> HeadRecord?

@@ -29,6 +29,8 @@ struct FilesReturn: Sendable {
     let paths: ConfigurationPaths
     /// The file alone may not say where it is.
     let directory: DataDirectory
+    /// Files in the data directory that the owner has written since the recovery.
+    var spared: Set<String> = []
 
     /// - Returns: also the paths that are still missing.
     func run() throws -> (files: ReturnedFiles, missing: [String]) {
@@ -47,7 +49,7 @@ struct FilesReturn: Sendable {
                 if named.setting != nil { missing.append(named.path) }
                 continue
             }
-            try directory.restore(bytes, to: named.home)
+            if !spared.contains(named.home) { try directory.restore(bytes, to: named.home) }
             report.restored.append(.init(purpose: named.purpose, file: named.home))
             guard let (name, keys, index) = named.setting, named.path != named.home else { continue }
             try edit.set(try ConfigurationKey.find(name, among: keys), at: index, to: TOMLText.quote(named.home))
@@ -69,29 +71,6 @@ struct FilesReturn: Sendable {
     }
 }
 
-extension NodeSetup {
-    /// The last step of a recovery, once the configuration has all that names a file.
-    func inheritFiles(_ found: FoundFiles, into report: inout RecoverReport) {
-        let paths = ConfigurationPaths.current(environment: Environment.all())
-        var (files, missing) = (ReturnedFiles(), [String]())
-        do {
-            (files, missing) = try FilesReturn(found: found, file: file, paths: paths, directory: directory).run()
-        } catch {
-            // The catalog is worth more than these.
-            let failure = Failure(explaining: error)
-            files.lacking = [
-                .init(
-                    purpose: "any token, key or exclude file", reason: "could not be written (\(failure.message))",
-                    hint: "correct that, and run `quloud recover` again")
-            ]
-        }
-        guard files != ReturnedFiles() else { return }
-        report.settings = report.settings ?? RestoredSettings(file: file)
-        report.settings?.files = files
-        report.settings?.missingFiles = missing
-    }
-}
-
 extension DataDirectory {
     /// The bucket with its saved key, if this machine lacks that; otherwise the store as it is.
     func restoringKey(of store: Configuration.Store, from files: SavedFiles) throws -> Configuration.Store {
@@ -104,7 +83,7 @@ extension DataDirectory {
         return restored
     }
 
-    fileprivate func restore(_ bytes: [UInt8], to home: String) throws {
+    func restore(_ bytes: [UInt8], to home: String) throws {
         if home.hasPrefix(credentials + "/") { try DataDirectory(path: credentials).create() }
         try KeyFile.write(bytes, to: Array(home.utf8), replacing: true)
     }

@@ -1,0 +1,144 @@
+import QuloudCore
+
+/// What a lost machine changed between two versions of its saved settings, weighed against what its successor has made
+/// of the older one. A key, set, channel or store takes all of its changes or none.
+package struct SettingsMerge: Sendable {
+    /// One key, or one `[[backup]]`, `[[notify]]` or `[[store]]`.
+    package struct Part: Sendable {
+        package let id: String
+        /// For messages, such as "set photos".
+        package let title: String
+        package let section: String
+        /// Its position among the sections of its kind; nil for a single key.
+        let index: Int?
+        /// In TOML, by the paths of their keys. Defaults are left out.
+        package let values: [String: String]
+    }
+
+    package struct Change: Sendable {
+        /// As the newer settings have it; if they have none, as this machine has it.
+        package let part: Part
+        /// Nil where this machine lacks it.
+        package let own: Part?
+        package let isRemoval: Bool
+        /// The paths of the keys that take the newer value.
+        package let keys: Set<String>
+        /// Shell commands that this machine does not run yet.
+        package var commands: [String] {
+            keys.intersection(SettingsMerge.commandKeys).sorted().compactMap { part.values[$0] }
+        }
+    }
+
+    package private(set) var changes: [Change] = []
+    /// Changes that would undo a choice which was made on this machine.
+    package private(set) var conflicts: [Change] = []
+
+    static let commandKeys: Set = [
+        "backup.before", "backup.after", "notify.command", "holder.when_missed", "limits.only_if",
+    ]
+    /// This machine knows best what a store is called here, and how to reach it.
+    private static let localKeys: Set = [
+        "store.name", "store.place", "store.endpoint", "store.region", "store.credentials_file",
+    ]
+
+    /// - Parameter copies: files that the recovery has written. A key that names one still has its saved value.
+    package init(from older: PortableSettings, to newer: PortableSettings, own: Configuration, copies: Set<String>) {
+        let (before, after, here) = (Self.parts(of: older), Self.parts(of: newer), Self.parts(of: own))
+        let copies = Set(copies.map(TOMLText.quote))
+        var seen: Set<String> = []
+        for id in (after + before).map(\.id) where seen.insert(id).inserted {
+            let (old, new, mine) = (before[id: id], after[id: id], here[id: id])
+            guard old?.values != new?.values, mine?.values != new?.values, let part = new ?? mine else { continue }
+            func isUntouched(_ key: String) -> Bool {
+                mine?.values[key] == old?.values[key] || mine?.values[key].map(copies.contains) == true
+            }
+            let all = Set([old, new, mine].flatMap { $0.map { Array($0.values.keys) } ?? [] })
+            guard new != nil else {
+                // A store may have the only replica of something, and a set may only be unknown to this version.
+                let isSafe = part.section != "store" && newer.skipped.isEmpty && all.allSatisfy(isUntouched)
+                add(Change(part: part, own: mine, isRemoval: true, keys: []), isSafe: isSafe)
+                continue
+            }
+            let keys = all.filter { key in
+                let differs = old?.values[key] != part.values[key] && mine?.values[key] != part.values[key]
+                return differs && (isUntouched(key) || !Self.localKeys.contains(key))
+            }
+            guard !keys.isEmpty else { continue }
+            let wasRemovedHere = old != nil && mine == nil
+            add(
+                Change(part: part, own: mine, isRemoval: false, keys: keys),
+                isSafe: !wasRemovedHere && keys.allSatisfy(isUntouched))
+        }
+    }
+
+    private mutating func add(_ change: Change, isSafe: Bool) {
+        if isSafe { changes.append(change) } else { conflicts.append(change) }
+    }
+
+    package static func parts(of configuration: Configuration) -> [Part] {
+        parts(of: PortableSettings(configuration), stores: configuration.stores)
+    }
+
+    package static func parts(of settings: PortableSettings, stores: [Configuration.Store]? = nil) -> [Part] {
+        var parts = settings.values.map { key, value in
+            Part(
+                id: key.path, title: key.shown.title, section: key.section, index: nil,
+                values: [key.path: key.text(value)])
+        }
+        func add(_ one: Configuration, _ keys: [ConfigurationKey], at index: Int, title: String, id: String? = nil) {
+            let values = PortableSettings.changed(keys, in: one).map { ($0.key.path, $0.key.text($0.value)) }
+            // Channels need not have names.
+            let namesakes = parts.count { $0.title == title }
+            parts.append(
+                Part(
+                    id: id ?? "\(title) \(namesakes)", title: title, section: keys.first?.section ?? "", index: index,
+                    values: Dictionary(values, uniquingKeysWith: { $1 })))
+        }
+        for (index, set) in settings.backups.enumerated() {
+            add(Configuration(backup: set), ConfigurationKey.backupKeys, at: index, title: "set \(set.name)")
+        }
+        for (index, channel) in settings.notifies.enumerated() {
+            add(
+                Configuration(notify: channel), ConfigurationKey.notifyKeys, at: index,
+                title: "channel \(channel.title)")
+        }
+        for (index, store) in (stores ?? settings.stores).enumerated() {
+            add(
+                Configuration(store: store), ConfigurationKey.storeKeys, at: index, title: "store \(store.name)",
+                id: store.id)
+        }
+        return parts
+    }
+}
+
+extension [SettingsMerge.Part] {
+    package subscript(id id: String) -> Element? { first { $0.id == id } }
+}
+
+extension ConfigurationEdit {
+    /// Positions refer to the file as it was, so sections go and come last.
+    package mutating func apply(_ changes: [SettingsMerge.Change]) throws {
+        let known =
+            ConfigurationKey.all + ConfigurationKey.backupKeys + ConfigurationKey.notifyKeys
+            + ConfigurationKey.storeKeys
+        func keys(_ paths: some Sequence<String>) -> [ConfigurationKey] {
+            var left = Set(paths)
+            return known.filter { left.remove($0.path) != nil }
+        }
+        var (removed, added): ([(section: String, index: Int)], [SettingsMerge.Part]) = ([], [])
+        for change in changes {
+            let part = change.part
+            if change.isRemoval, let index = part.index {
+                removed.append((part.section, index))
+            } else if change.isRemoval {
+                for key in keys(part.values.keys) { try set(key, to: nil) }
+            } else if change.own == nil, part.index != nil {
+                added.append(part)
+            } else {
+                for key in keys(change.keys) { try set(key, at: change.own?.index, to: part.values[key.path]) }
+            }
+        }
+        for (section, index) in removed.sorted(by: { $0.index > $1.index }) { try remove(section, at: index) }
+        for part in added { append(keys(part.values.keys).map { (key: $0, toml: part.values[$0.path] ?? "") }) }
+    }
+}

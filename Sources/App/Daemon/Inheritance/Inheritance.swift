@@ -1,0 +1,72 @@
+import FoundationEssentials
+import QuloudConfiguration
+import QuloudCore
+import QuloudCrypto
+import QuloudRuntime
+import QuloudSystem
+
+/// Which of the lost machine's settings a recovery that awaits sources has taken, so that it can tell what a later
+/// source changes from what the owner has changed.
+struct Inheritance: Codable, Sendable, Equatable {
+    /// The configuration file, for commands that run without a daemon.
+    var file: String
+    /// The sequence number of the catalog head that had `settings`.
+    var head: UInt64
+    /// How many sources were awaited then.
+    var awaited: Int
+    var settings: String
+    /// The hash of each file that the recovery has written, by its path.
+    var copies: [String: String] = [:]
+    /// False once the last source's settings are in. Until then, this machine's own must not replace them.
+    var isOpen = true
+    /// Newer settings that the owner has to decide on, by the id of their part.
+    var withheld: [String: Withheld] = [:]
+
+    struct Withheld: Codable, Sendable, Equatable {
+        var title: String
+        /// What this machine had. Any change to that is the owner's decision.
+        var own: [String: String]?
+    }
+
+    /// The copies that nobody has changed.
+    var untouchedCopies: Set<String> { Set(copies.filter { Self.hash(ofFile: $0.key) == $0.value }.keys) }
+
+    static func hash(ofFile path: String) -> String? {
+        (try? BoundedFile.read(path, sizeMax: SavedFiles.sizeMax)).map { SHA256.hash($0).hex }
+    }
+
+    /// Deleting the file with the newer settings decides against all of them.
+    func undecided(in configuration: Configuration) -> [String: Withheld] {
+        guard FileAccess.exists(configuration.directory.recoveredSettings) else { return [:] }
+        let parts = SettingsMerge.parts(of: configuration)
+        return withheld.filter { parts[id: $0.key]?.values == $0.value.own }
+    }
+}
+
+extension DataDirectory {
+    var inheritance: StateFile<Inheritance> {
+        let remedy = "delete it, and check that your backup sets are complete; until then no settings are saved"
+        var file = StateFile<Inheritance>("inheritance.json", in: state, remedy: remedy) {
+            try JSONDecoder().decode(Inheritance.self, from: Data($0))
+        } encode: {
+            Array(try JSONEncoder().encode($0))
+        }
+        file.sizeMax = 4 * ConfigurationLoader.sizeMax
+        return file
+    }
+
+    /// Also if the record is damaged, which status reports.
+    var awaitsSettings: Bool {
+        do { return try inheritance.read()?.isOpen == true } catch { return true }
+    }
+
+    /// Forgets what the owner has decided on, and the whole record once nothing is left of it.
+    func closeInheritance(for configuration: Configuration) throws {
+        guard let known = try inheritance.read() else { return }
+        var record = known
+        (record.isOpen, record.settings, record.copies) = (false, "", [:])
+        record.withheld = record.undecided(in: configuration)
+        guard record != known else { return }
+        try inheritance.write(record.withheld.isEmpty ? nil : record)
+    }
+}

@@ -1,0 +1,68 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudOwner
+import QuloudRuntime
+import QuloudServices
+import QuloudSystem
+
+extension RecoveryUpkeep {
+    /// Applies the settings and saved files that a further source of a recovery has brought.
+    /// - Parameters:
+    ///   - file: the configuration; nil for the one that the recovery wrote.
+    ///   - reload: called if the node runs with outdated settings now.
+    /// - Returns: false after a failure.
+    @discardableResult
+    func takeLateSettings(into file: String? = nil, reload: () async throws -> Void = {}) async -> Bool {
+        do {
+            guard let known = try directory.inheritance.read(), known.isOpen else { return true }
+            // Counted first: once none is left, the catalog has the last word of all.
+            let awaited = try await owner.context.catalog.awaitedSources().count
+            var current = configuration
+            if let found = try await news(since: known, awaited: awaited) {
+                let late = LateSettings(
+                    found: found, file: file ?? known.file, directory: directory,
+                    isBrokerHost: configuration.runsSharedBroker)
+                if let report = try await DataDirectory.files.run({ try late.take(after: known) }) {
+                    tell(report)
+                    try await reload()
+                    current = try await DataDirectory.files.run { try ConfigurationEdit(late.file).before(late.paths) }
+                    current.node.dataDirectory = directory.path
+                }
+            }
+            if awaited == 0 { try directory.closeInheritance(for: current) }
+            return true
+        } catch {
+            logger.tellFailure(of: "applying the recovered settings", error)
+            return false
+        }
+    }
+
+    private func news(since known: Inheritance, awaited: Int) async throws -> LateSettings.Found? {
+        let catalog = owner.context.catalog
+        guard let head = try await catalog.head()?.sequence, head >= known.head else { return nil }
+        guard head > known.head || awaited != known.awaited else { return nil }
+        // A log with gaps may end in settings that are older still.
+        guard try await catalog.custody().missing.isEmpty, let settings = try await catalog.savedSettings() else {
+            return nil
+        }
+        let files = try await FoundFiles(owner.context)
+        // A source that is being read may have brought both meanwhile.
+        guard try await catalog.head()?.sequence == head else { return nil }
+        return LateSettings.Found(head: head, awaited: awaited, settings: settings, files: files)
+    }
+
+    private func tell(_ report: RestoredSettings) {
+        let sections = report.sets.map { "set \($0)" } + report.notifications.map { "channel \($0)" }
+        let applied =
+            sections + (report.stores ?? []).map { "store \($0)" } + report.keys
+            + (report.files?.restored ?? []).map(\.purpose)
+        if !applied.isEmpty {
+            let text = "took from the newer history: \(applied.joined(separator: ", "))"
+            logger.noting(Note(.sourceHeard, subject: "settings", text))
+        }
+        let gaps =
+            report.kept.map { "did not apply \($0)" }
+            + (report.files?.lacking ?? []).map { "lacks \($0.purpose), which \($0.reason); \($0.hint)" }
+        for gap in gaps { logger.noting(Note(.recoveryGap, subject: "settings", gap)) }
+    }
+}

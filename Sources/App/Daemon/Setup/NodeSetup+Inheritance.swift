@@ -1,0 +1,79 @@
+import QuloudConfiguration
+import QuloudCore
+import QuloudFiles
+import QuloudOwner
+import QuloudRuntime
+import QuloudSQLite
+import QuloudServices
+import QuloudSystem
+
+/// The saved files, and what a recovery takes over from an earlier one or an earlier catalog in the same directory.
+extension NodeSetup {
+    func lateSettings(_ estate: Estate, _ report: RecoverReport) -> LateSettings {
+        let found = LateSettings.Found(
+            head: UInt64(clamping: report.headSequence), awaited: report.awaited?.count ?? 0,
+            settings: estate.settings ?? [], files: estate.files)
+        return LateSettings(
+            found: found, file: file, directory: directory, isAttended: true,
+            isBrokerHost: configuration.runsSharedBroker)
+    }
+
+    /// Applies what has changed since the settings that an earlier recovery took.
+    /// - Returns: the sets that the configuration has now.
+    func inheritChanges(since known: Inheritance, _ estate: Estate, _ report: inout RecoverReport) throws
+        -> [Configuration.Backup]
+    {
+        let late = lateSettings(estate, report)
+        // A log with gaps may end in settings that are older still.
+        if estate.isComplete, estate.settings != nil { report.settings = try late.take(after: known) }
+        let written = try ConfigurationEdit(file).before(late.paths)
+        if late.found.awaited == 0 {
+            var here = written
+            here.node.dataDirectory = directory.path
+            try directory.closeInheritance(for: here)
+        }
+        return written.backups
+    }
+
+    /// The last step of a recovery, once the configuration has all that names a file.
+    func inheritFiles(_ found: FoundFiles, into report: inout RecoverReport) {
+        let paths = ConfigurationPaths.current(environment: Environment.all())
+        var (files, missing) = (ReturnedFiles(), [String]())
+        do {
+            (files, missing) = try FilesReturn(found: found, file: file, paths: paths, directory: directory).run()
+        } catch {
+            // The catalog is worth more than these.
+            let failure = Failure(explaining: error)
+            files.lacking = [
+                .init(
+                    purpose: "any token, key or exclude file", reason: "could not be written (\(failure.message))",
+                    hint: "correct that, and run `quloud recover` again")
+            ]
+        }
+        files.restored = (report.settings?.files?.restored ?? []) + files.restored
+        guard files != ReturnedFiles() else { return }
+        report.settings = report.settings ?? RestoredSettings(file: file)
+        report.settings?.files = files
+        report.settings?.missingFiles = missing
+    }
+
+    /// Only the catalog knows all snapshots that can be taken back. Nil if it cannot tell.
+    func forgotten(in aside: OwnerAside?) async -> [ForgottenSnapshot]? {
+        guard let path = aside?.catalog, FileAccess.exists(path),
+            let catalog = try? await SQLiteOwnerCatalog.open(at: path)
+        else { return nil }
+        let forgotten = try? await catalog.forgotten()
+        try? await catalog.close()
+        return forgotten
+    }
+
+    /// Finds those that earlier catalog heads list, where the old catalog is lost. The new one is worth more than they.
+    func searchForgotten(in context: OwnerContext, emit: Emit) async throws {
+        guard isMending, forgotten == nil else { return }
+        do { try await ForgottenSearch(context).run() } catch {
+            try Task.checkCancellation()
+            let text = "cannot list them for `quloud undelete`: \(Failure(explaining: error).message)"
+            emit(OperationEvent(Note(.recoveryGap, subject: "forgotten snapshots", text)))
+        }
+    }
+}

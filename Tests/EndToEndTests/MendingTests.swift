@@ -1,0 +1,160 @@
+import Foundation
+import QuloudCore
+import QuloudServices
+import QuloudSystem
+import QuloudTestKit
+import QuloudTestTraits
+import Testing
+
+/// Fixes and recoveries of a node that has only disks.
+@Suite(.timeLimit(.minutes(10))) struct MendingTests {
+    private struct Site {
+        let folder: TestFolder
+        let node: Node
+        var words: String { folder.path + "/words" }
+        var papers: String { folder.path + "/papers" }
+
+        init(disks: [String] = ["usb"], _ options: String...) async throws {
+            folder = try TestFolder()
+            node = Node("nas", in: folder, Broker.everywhere)
+            let phrase = try await node.make(with: ["init"] + options)
+            try secret("words", phrase.joined(separator: " "))
+            for name in disks + ["papers", "photos"] { mkdir("\(folder.path)/\(name)", 0o700) }
+            for name in disks { try await node.must("stores", "add", name, "\(folder.path)/\(name)") }
+            try folder.write("photos/one", "photo")
+            try await node.must("sets", "add", "papers", papers)
+        }
+
+        func secret(_ name: String, _ text: String) throws {
+            try folder.write(name, text)
+            chmod("\(folder.path)/\(name)", 0o600)
+        }
+
+        @discardableResult
+        func backUp() async throws -> String {
+            try folder.write("papers/news", UUID().uuidString)
+            return try await node.run("backup", "papers", "--json").object(BackupReport.self).snapshot
+        }
+
+        func move(_ name: String, to other: String) throws {
+            try FileManager.default.moveItem(atPath: "\(folder.path)/\(name)", toPath: "\(folder.path)/\(other)")
+        }
+
+        func lose(_ prefixes: String...) throws {
+            for name in try FileManager.default.contentsOfDirectory(atPath: node.data)
+            where prefixes.contains(where: name.hasPrefix) { unlink("\(node.data)/\(name)") }
+        }
+
+        func snapshots(_ options: String...) async throws -> Set<String> {
+            Set(try await node.run(["snapshots", "--json"] + options).lines(SnapshotReport.self).map(\.id))
+        }
+
+        /// The second disk alone has a set, a newer token and a set with a command. A new node recovers from the first.
+        func recoverFromTheOlderDisk() async throws -> Node {
+            try secret("token", "first")
+            try await node.must("notify", "add", "ntfy", "http://127.0.0.1:9/", "--secret-file", folder.path + "/token")
+            try await backUp()
+            try move("usb", to: "usb-away")
+            try secret("token", "second")
+            try await node.must("sets", "add", "photos", folder.path + "/photos")
+            try await node.must("sets", "add", "shop", folder.path + "/photos", "--before", "true")
+            try await backUp()
+            try move("usb-away", to: "usb")
+            try move("late", to: "late-away")
+            unlink(folder.path + "/token")
+            let new = Node("new", in: folder, Broker.everywhere.merging(["QULOUD_PAGE_LISTEN": "127.0.0.1:0"]) { $1 })
+            _ = try await new.run(
+                "recover", "--from", folder.path + "/usb", "--words-file", words, "--data-dir", new.data)
+            return new
+        }
+    }
+
+    private func text(_ path: String) -> String { (try? String(contentsOfFile: path, encoding: .utf8)) ?? "" }
+
+    private func token(of node: Node) throws -> String {
+        let names = try FileManager.default.contentsOfDirectory(atPath: node.data)
+        return text(
+            node.data + "/" + (try #require(names.first { $0.hasPrefix("notify-") && $0.hasSuffix(".secret") })))
+    }
+
+    private func gaps(_ kind: RecoveryGap.Kind, of node: Node) async throws -> [String] {
+        try await node.status().machine.recoveryGaps?.filter { $0.kind == kind }.compactMap(\.name) ?? []
+    }
+
+    @Test func aRunningNodeTakesTheSettingsAndTokensOfALateDisk() async throws {
+        let site = try await Site(disks: ["usb", "late"])
+        let new = try await site.recoverFromTheOlderDisk()
+        #expect(try token(of: new) == "first")
+        try await new.start()
+        try site.move("late-away", to: "late")
+        try await new.must("stores", "add", "late", site.folder.path + "/late")
+        try await eventually("the newer set applies") { try await gaps(.awaitingRestore, of: new).contains("photos") }
+        #expect(try token(of: new) == "second")
+        #expect(try await gaps(.withheld, of: new) == ["set shop (which runs a new shell command)"])
+        unlink(new.data + "/recovered-settings.toml")
+        #expect(try await gaps(.withheld, of: new).isEmpty)
+        await new.stop()
+    }
+
+    @Test(.longForm) func aSecondRecoveryTakesThemTooAfterAFixThatDistrustsTheCatalog() async throws {
+        let site = try await Site(disks: ["usb", "late"])
+        let new = try await site.recoverFromTheOlderDisk()
+        let fix = try await new.run("fix", "catalog", "--json").object(FixReport.self)
+        #expect(fix.kept.contains { $0.contains("catalog.sqlite.before-") } && fix.recovery?.awaited?.count == 1)
+        let report = try await new.run(
+            "recover", "--from", site.folder.path + "/late-away", "--words-file", site.words, "--json"
+        ).object(RecoverReport.self)
+        #expect(report.settings?.sets == ["photos", "shop"] && report.settings?.commands == ["true"], "\(report)")
+        #expect(try token(of: new) == "second")
+        #expect(try await gaps(.awaitingRestore, of: new).sorted() == ["papers", "photos", "shop"])
+        #expect(!FileAccess.exists(new.data + "/inheritance.json"))
+    }
+
+    @Test func aFixKeepsForgottenSnapshotsAndTheSchedule() async throws {
+        let site = try await Site()
+        let ids = [try await site.backUp(), try await site.backUp(), try await site.backUp()]
+        for id in ids.prefix(2) { try await site.node.must("forget", id) }
+        try await site.node.must("fix", "catalog")
+        #expect(try await site.snapshots("--forgotten") == Set(ids.prefix(2)))
+        try await site.node.must("recover", "--with-forgotten", "--words-file", site.words)
+        #expect(try await site.snapshots() == Set(ids))
+
+        try await site.backUp()
+        try await site.node.must("forget", ids[0])
+        try site.lose("catalog.sqlite", "owner.key")
+        try await site.node.must("fix", "--words-file", site.words)
+        #expect(try await gaps(.awaitingRestore, of: site.node).isEmpty)
+        try await site.node.must("undelete", ids[0])
+    }
+
+    @Test func aBrokerThatNobodyHasJoinedCostsABackupNothing() async throws {
+        let site = try await Site("--listen", "127.0.0.1:\(try NATSServerProcess.freePort())")
+        try site.folder.write("papers/news", "old")
+        try await site.node.must("backup", "papers")
+        try site.folder.write("papers/news", "longer")
+        for more in [[], ["--delete"]] {
+            let dry = try await site.node.run(["restore", "papers", "--to", "/", "--overwrite", "--dry-run"] + more)
+            #expect(dry.text.contains("would replace \(site.papers)/news"), "\(dry)")
+        }
+        try "[owner\n".write(toFile: site.node.configuration, atomically: true, encoding: .utf8)
+        #expect(try await site.node.run("status").text.contains("`quloud fix config`"))
+    }
+
+    @Test(.longForm) func theFirstHolderOnALoopbackBrokerIsUsed() async throws {
+        let address = "127.0.0.1:\(try NATSServerProcess.freePort())"
+        let site = try await Site("--listen", address, "--quorum", "1")
+        try await site.node.must("config", "set", "page.listen", "127.0.0.1:0")
+        try await site.node.start()
+        try site.folder.write("papers/news", "old")
+        try await site.node.must("backup", "papers")
+        let holder = Node(
+            "holder", in: site.folder, Broker.everywhere.merging(["QULOUD_PAGE_LISTEN": "127.0.0.1:0"]) { $1 })
+        try await holder.make("--broker", "nats://\(address)", "--no-owner")
+        try await holder.start()
+        try await eventually("the holder is noticed") { try await site.node.status().owner?.isAlone != true }
+        try await site.backUp()
+        #expect(!holder.packs.isEmpty)
+        await holder.stop()
+        await site.node.stop()
+    }
+}
