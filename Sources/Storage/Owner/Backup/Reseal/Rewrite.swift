@@ -120,7 +120,7 @@ package actor Rewrite {
         if repacked[place] == nil {
             let bytes = Array(try await plain.open(segment.chunk).dropFirst(segment.chunkOffset).prefix(segment.length))
             guard SHA256.tree(bytes) == segment.digest else { throw ManifestError.damaged }
-            repacked[place] = try await bundle.add(bytes, path: path)
+            repacked[place] = try await bundle.add(bytes, digest: segment.digest, path: path, lifespan: .long)
         }
         guard let new = repacked[place] else { throw ManifestError.damaged }
         return PendingSegment(
