@@ -74,6 +74,9 @@ package enum FileSystemKind: Sendable, Equatable, CustomStringConvertible {
         }
     }
 
+    /// btrfs frees an extent only when none of it is used any more, and a pack has few extents.
+    var freesHoles: Bool { self != .btrfs }
+
     /// Whether to go past the page cache is known to be cheap. Over a network, or through a program, each call would wait for long.
     var bypassesCacheWell: Bool { self == .ext4 || self == .xfs }
 }

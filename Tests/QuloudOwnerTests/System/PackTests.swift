@@ -132,6 +132,18 @@ extension SystemTests {
             }
         }
 
+        @Test func aDiskWithoutHolesKeepsAtMostAQuarterMoreThanIsAlive() async throws {
+            try await withPrunedNeighbours(in: .diskWithoutHoles) { holder, blobs, owner, snapshot, pruned in
+                for dead in pruned.pages(of: 4) {
+                    try await holder.index.remove(Array(dead))
+                    try await FreeSpace(holder.context).run(isUrgent: false)
+                    let alive = try await holder.holdings().reduce(0) { $0 + Int64($1.extent.count) }
+                    #expect(blobs.usedBytes * 4 <= alive * 5)
+                }
+                #expect(try await owner.restore(snapshot) == owner.original)
+            }
+        }
+
         /// As after an old copy of the index was put back.
         @Test func blobsThatTheIndexLacksAreNotFreed() async throws {
             try await withPrunedNeighbours(in: .disk) { holder, _, owner, snapshot, pruned in

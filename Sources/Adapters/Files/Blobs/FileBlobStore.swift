@@ -165,6 +165,7 @@ package final class FileBlobStore: BlobStore, SleepingDisk {
     }
 
     package func punch(_ holes: [Range<Int64>], in pack: PackID) async throws(BlobStoreError) -> Bool {
+        guard fileSystem.freesHoles else { return false }
         let path = PackPath(pack)
         return try await writing.run { () throws(BlobStoreError) in
             do throws(Errno) {

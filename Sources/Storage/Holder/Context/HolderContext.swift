@@ -87,6 +87,9 @@ package final class HolderContext: Sendable {
 
     package var settings: HolderSettings { liveSettings.value }
 
+    /// Whether routine work that is not overdue has to wait for the daily hour.
+    package var isQuietTime: Bool { settings.dailyHour?.contains(time.now) == false }
+
     /// Whether a chunk that the index does not know may be here all the same. Owners take a denial for a loss at once.
     package var mayLackRows: Bool { indexCheck.value != nil }
 }

@@ -59,7 +59,9 @@ package struct ExpireLeases: Sendable {
             guard !over.isEmpty else { break }
             removed += try await changingIfUnchanged(over) { try await context.index.remove($0) }.count
         }
-        try await FreeSpace(context).run(isUrgent: (try await context.balance() ?? .max) < FreeSpace.scarce)
+        let isScarce = (try await context.balance() ?? .max) < FreeSpace.scarce
+        // Packs that were not worth copying last time are no reason to wake the disk.
+        if removed > 0 || isScarce || !context.isQuietTime { try await FreeSpace(context).run(isUrgent: isScarce) }
         return removed
     }
 

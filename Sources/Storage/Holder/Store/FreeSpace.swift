@@ -1,7 +1,7 @@
 import QuloudCore
 
-/// Frees the space of dead blobs. A pack without holdings is deleted, and any other gets holes. Only where the store
-/// cannot punch holes are the live blobs copied to a new pack.
+/// Frees the space of dead blobs. A pack without holdings is deleted, and any other gets holes. Only where holes
+/// free nothing are the live blobs copied to a new pack.
 ///
 /// The index counts the dead bytes until this is done, so a crash at any point only makes it happen again.
 package struct FreeSpace: Sendable {
@@ -60,7 +60,16 @@ package struct FreeSpace: Sendable {
         let live = try await context.index.holdings(in: [pack])
         guard !live.isEmpty else { return try await remove(pack) }
         if context.blobs.appends, try await punch(record, around: live) { return }
-        if mayCopy, isUrgent || record.deadBytes >= live.storedBytes { try await copy(live, from: pack) }
+        if mayCopy, isUrgent || isWorthCopying(record, live) { try await copy(live, from: pack) }
+    }
+
+    /// A member's disk takes at most a quarter more than its live blobs. A bucket bills each copy, and an own disk may
+    /// be slow, so these wait until half is dead.
+    private func isWorthCopying(_ record: PackRecord, _ live: [Holding]) -> Bool {
+        guard context.blobs.appends else { return record.deadBytes >= live.storedBytes }
+        let needed = live.reduce(0) { $0 + Int64($1.extent.count) }
+        // By its length, which includes holes that were punched in vain.
+        return (record.length - needed) * 4 >= needed
     }
 
     private func remove(_ pack: PackID) async throws {

@@ -62,7 +62,7 @@ package struct HolderService: Sendable {
         var reported = 0
         await repeating("removing expired chunks", "deleting expired chunks", every: Self.expireEvery) {
             let leases = ExpireLeases(context)
-            guard try await leases.isUrgent() || !isQuietTime else { return }
+            guard try await leases.isUrgent() || !context.isQuietTime else { return }
             let swept = try await leases.sweep()
             let reclaimed = context.counters.values.reclaimed
             let removed = swept + reclaimed - reported
@@ -74,8 +74,6 @@ package struct HolderService: Sendable {
             }
         }
     }
-
-    private var isQuietTime: Bool { context.settings.dailyHour?.contains(context.time.now) == false }
 
     private func scrub() async {
         let scrub = Scrub(context)
