@@ -3,17 +3,19 @@ extension SnapshotList {
     /// Doubling it ten times gives the largest chunk.
     private static let smallestStep = SealedChunk.plainSizeMax >> 10
     /// Up to this size, more chunks would cost more than they save.
-    private static let uncutMax = 8 << 10
+    private static let uncutMax = 32 << 10
+    /// A list with objects is written far more often.
+    private static let uncutMaxWithObjects = 8 << 10
 
-    /// A recovery needs every chunk of the list, so most lists have as few as possible. With objects, the list is written
-    /// so often that it is cut to share most chunks with the list before it.
+    /// A recovery needs every chunk of the list, so a small list is one chunk. A large one is cut to share most chunks
+    /// with the list before it.
     /// - Parameter size: of the encoded list.
     package func chunkRanges(ofSize size: Int) -> [Range<Int>] {
         // Such a list needs an index anyway, and that has space for any number of chunks.
         if size > HeadContent.chunksMax * SealedChunk.plainSizeMax {
             return Self.ranges(between: stableCuts(size, step: Self.smallestStep))
         }
-        if size > Self.uncutMax, snapshots.contains(where: \.isOfObject) {
+        if size > Self.uncutMax || size > Self.uncutMaxWithObjects && snapshots.contains(where: \.isOfObject) {
             for doublings in 0...10 {
                 let ranges = Self.ranges(between: stableCuts(size, step: Self.smallestStep << doublings))
                 if ranges.count <= HeadContent.chunksMax { return ranges }
