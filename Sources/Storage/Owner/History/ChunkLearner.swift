@@ -6,6 +6,9 @@ actor ChunkLearner {
     private let context: OwnerContext
     /// By number, since there may be millions.
     private var known = ChunkSet()
+    /// The manifest parts whose chunks this run has recorded. That the catalog has a part says nothing of those: an
+    /// earlier run may have stopped in between.
+    private var recordedParts: Set<[ChunkID]> = []
     private var count = 0
     private var missing = 0
     private var replicas = 0
@@ -71,7 +74,7 @@ actor ChunkLearner {
         try await learn([snapshot.manifest], purpose: .metadata)
         try await keep([snapshot.manifest])
         let root = try await reader.root(of: snapshot)
-        let chosen = sample?.choose(among: root.parts) ?? root.parts
+        let chosen = await unrecorded(sample?.choose(among: root.parts) ?? root.parts)
         var wanted = sample?.chunksMax ?? .max
         try await learn(root.nodes + chosen.joined(), purpose: .metadata)
         try await keep(root.nodes)
@@ -97,8 +100,15 @@ actor ChunkLearner {
                 wanted -= refs.count
             }
             try await learn(refs, purpose: .data, pieces: pieces)
+            if sample == nil { await noteRecorded(Array(parts)) }
         }
     }
+
+    private func unrecorded(_ parts: [[ChunkRef]]) -> [[ChunkRef]] {
+        parts.filter { !recordedParts.contains($0.map(\.id)) }
+    }
+
+    private func noteRecorded(_ parts: [[ChunkRef]]) { recordedParts.formUnion(parts.map { $0.map(\.id) }) }
 
     /// Status reads manifests without the network, so the catalog keeps them, as it does after a backup.
     private nonisolated func keep(_ manifest: [ChunkRef]) async throws {

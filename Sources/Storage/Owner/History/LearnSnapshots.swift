@@ -20,13 +20,13 @@ package struct LearnSnapshots: Sendable {
         let isLogLearnt = try await context.catalog.custody().isLearnt
         guard !unlearnt.isEmpty || !isLogLearnt else { return }
         let holders = Set(try await Discovery(context).holders().map(\.node))
+        let learner = ChunkLearner(context, holders: holders, isForNews: true)
         if !isLogLearnt {
-            let learner = ChunkLearner(context, holders: holders, isForNews: true)
             do { try await LearnCustody(context, learner).run() } catch is ChunkUnavailable {}
         }
         for snapshot in try await context.catalog.allSnapshots() where unlearnt.contains(snapshot.id) {
             do {
-                try await ChunkLearner(context, holders: holders, isForNews: true).learn(snapshot)
+                try await learner.learn(snapshot)
                 try await context.catalog.noteLearnt(snapshot.id)
             } catch is ChunkUnavailable {
                 continue

@@ -5,6 +5,9 @@ import Synchronization
 /// An owner's catalog that forgets everything with the process. It counts by looking at everything, which makes it the
 /// measure for adapters that keep counters.
 package final class InMemoryOwnerCatalog: Sendable {
+    /// How often the bytes of a metadata chunk were asked for.
+    package let sealedReads = Latest(0)
+
     struct State {
         /// `liveReplicas` is not kept here: see `current`.
         var chunks: [ChunkID: CatalogChunk] = [:]
@@ -226,7 +229,8 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
     }
 
     package func sealed(_ chunk: ChunkID) async throws(CatalogError) -> [UInt8]? {
-        state.withLock { $0.sealed[chunk] }
+        sealedReads.update { $0 += 1 }
+        return state.withLock { $0.sealed[chunk] }
     }
 
     package func keepPaths(_ lists: [ChunkID: [UInt8]]) async throws(CatalogError) {
