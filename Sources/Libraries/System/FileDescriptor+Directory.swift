@@ -20,6 +20,18 @@ extension FileDescriptor {
     /// The same with what the directory itself says of their kinds, and why there may be more of them.
     /// - Parameter progress: called for each name.
     package func listedNames(progress: () -> Void = {}) throws(Errno) -> (names: [ListedName], failure: Errno?) {
+        var names: [ListedName] = []
+        let failure = try list(progress: progress) { names.append($0) }
+        return (names, failure)
+    }
+
+    /// Hands over the names one by one, so that a folder of millions takes no memory.
+    package func forEachName(_ take: ([UInt8]) -> Void) throws(Errno) {
+        if let failure = try list(progress: {}, { take($0.bytes) }) { throw failure }
+    }
+
+    /// Returns why there may be more names.
+    private func list(progress: () -> Void, _ take: (ListedName) -> Void) throws(Errno) -> Errno? {
         let copy = Int32(try retrying("read the folder") { Int(quloud_open_reading(number, ".", O_DIRECTORY)) })
         guard let stream = fdopendir(copy) else {
             let code = errno
@@ -27,18 +39,17 @@ extension FileDescriptor {
             throw Errno(code, "read the folder")
         }
         defer { closedir(stream) }
-        var names: [ListedName] = []
         while true {
             errno = 0
             guard let entry = readdir(stream) else {
-                return (names, errno == 0 ? nil : Errno(errno, "read the folder"))
+                return errno == 0 ? nil : Errno(errno, "read the folder")
             }
             progress()
             let name = Self.name(of: entry)
             let dot = UInt8(ascii: ".")
             guard name != [dot], name != [dot, dot] else { continue }
             let kind = Int(entry.pointee.d_type)
-            names.append(ListedName(bytes: name, isDirectory: kind == Int(DT_UNKNOWN) ? nil : kind == Int(DT_DIR)))
+            take(ListedName(bytes: name, isDirectory: kind == Int(DT_UNKNOWN) ? nil : kind == Int(DT_DIR)))
         }
     }
 

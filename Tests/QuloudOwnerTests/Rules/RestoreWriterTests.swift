@@ -144,7 +144,8 @@ import Testing
         let reader = RestoreReader(
             selection: [try path("b")], isCounted: true, target: log, gate: gate, cacheSize: 0,
             fetches: WorkQueue(),
-            writer: writer)
+            writer: writer
+        ) { _ in throw ManifestError.damaged }
         try await reader.begin()
         let original = try path("a/x")
         try await reader.read([
@@ -158,6 +159,24 @@ import Testing
         writer.close()
         try await writer.work()
         #expect(log.entries.value.filter { $0 != "finish b/d" } == ["make b/c/y", "finish b/c", "finish b"])
+    }
+
+    @Test func aSharedLinkThatGetsTheContentGetsNoRights() async throws {
+        let target = tree.restoring(into: "/out")
+        let writer = writer(on: target)
+        let (link, original) = (try path("link"), try path("original"))
+        let reader = RestoreReader(
+            selection: [link], isCounted: true, target: target, gate: gate, cacheSize: 0, fetches: WorkQueue(),
+            writer: writer
+        ) { _ in throw ManifestError.damaged }
+        var rights = attributes
+        rights.mode = 0o4755
+        try await reader.begin(isGuest: true)
+        try await reader.readOriginals([.file(original, rights, size: 0, [])], wanted: [original: [link]])
+        try await reader.finishOriginals()
+        writer.close()
+        try await writer.work()
+        #expect(tree.sketch("/out")["link"]?.attributes.mode == 0o755)
     }
 }
 

@@ -127,7 +127,8 @@ private func treePath(_ text: String) throws -> TreePath { try #require(TreePath
         let fetches = WorkQueue<AwaitedSlice.Fetch>()
         let reader = RestoreReader(
             selection: [.base], isCounted: true, target: target, gate: ByteGate(capacity: scattered.bundleSize),
-            cacheSize: cacheSize, fetches: fetches, writer: writer)
+            cacheSize: cacheSize, fetches: fetches, writer: writer
+        ) { _ in throw ManifestError.damaged }
         async let written: Void = writer.work()
         async let fetched = serve(fetches, lacking: lost)
         try await reader.begin()
@@ -179,7 +180,8 @@ private func treePath(_ text: String) throws -> TreePath { try #require(TreePath
         let fetches = WorkQueue<AwaitedSlice.Fetch>()
         let reader = RestoreReader(
             selection: [.base], isCounted: true, target: target, gate: ByteGate(capacity: 1 << 20), cacheSize: 1 << 20,
-            fetches: fetches, writer: writer)
+            fetches: fetches, writer: writer
+        ) { _ in throw ManifestError.damaged }
         try await reader.begin()
         await #expect(throws: ManifestError.damaged) {
             try await reader.catchingUp {

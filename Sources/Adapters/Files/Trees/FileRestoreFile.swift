@@ -127,6 +127,7 @@ final class FileRestoreFile: RestoreFile {
             } else {
                 try folder.publish(unnamed: file, as: name, in: directory)
             }
+            if isKept { folder.forgetPart(of: path) }
             if folder.overwrite { folder.forget(path) }
             if let logs { notes += folder.setAside(logs, in: directory) }
             return notes

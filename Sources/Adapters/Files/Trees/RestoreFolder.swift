@@ -115,6 +115,7 @@ final class RestoreFolder: Sendable {
     }
 
     func keepPart(of path: TreePath) { keptParts.withLock { _ = $0.insert(path) } }
+    func forgetPart(of path: TreePath) { keptParts.withLock { _ = $0.remove(path) } }
     func isRestored(_ log: FileStatus) -> Bool { restoredLogs.withLock { $0.contains(log.inode) } }
     func isPartKept(_ path: TreePath) -> Bool { keptParts.withLock { $0.contains(path) } }
 
@@ -301,7 +302,8 @@ extension RestoreFolder {
 
     /// Removes what interrupted restores left in a directory and nobody works at. Returns how much that was.
     func clean(_ directory: FileDescriptor, at path: TreePath) -> Int {
-        guard let found = try? directory.names().filter(RestoreLeftover.isOne) else { return 0 }
+        var found: [[UInt8]] = []
+        do { try directory.forEachName { if RestoreLeftover.isOne($0) { found.append($0) } } } catch { return 0 }
         return found.count { name in
             if name.starts(with: RestoreLeftover.partPrefix),
                 let whole = path.appending(Array(name.dropFirst(RestoreLeftover.partPrefix.count))), isPartKept(whole)

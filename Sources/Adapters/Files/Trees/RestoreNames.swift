@@ -22,7 +22,8 @@ final class ExactNames: Sendable {
     private struct Listed {
         let device: UInt64
         let inode: UInt64
-        let names: Set<[UInt8]>
+        /// Of the names, which for a million files would take 100 MB. They have 64 bits, under a random key.
+        let hashes: Set<Int>
     }
     /// Of the directory that was asked about last.
     private let listed = Mutex<Listed?>(nil)
@@ -39,12 +40,15 @@ final class ExactNames: Sendable {
         }
         let status = try directory.status()
         let isListed = listed.withLock { listed in
-            listed.map { $0.device == status.device && $0.inode == status.inode && $0.names.contains(name) } ?? false
+            listed.map { $0.device == status.device && $0.inode == status.inode && $0.hashes.contains(name.hashValue) }
+                ?? false
         }
         if isListed { return true }
-        let names = Set(try directory.names())
-        let found = names.contains(name)
-        listed.withLock { $0 = Listed(device: status.device, inode: status.inode, names: names) }
+        listed.withLock { $0 = nil }
+        var hashes: Set<Int> = []
+        try directory.forEachName { hashes.insert($0.hashValue) }
+        let found = hashes.contains(name.hashValue)
+        listed.withLock { $0 = Listed(device: status.device, inode: status.inode, hashes: hashes) }
         return found
     }
 

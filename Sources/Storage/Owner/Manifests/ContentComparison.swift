@@ -36,7 +36,7 @@ struct ContentComparison: Sendable {
         if ranges == nil { ranges = try? await file.dataRanges() }
         guard let ranges else { return [gap] }
         var found: [Range<Int64>] = []
-        for range in ranges where range.overlaps(gap) {
+        for range in ranges[Self.first(of: ranges, endingAfter: position)...].prefix(while: { $0.lowerBound < next }) {
             let piece = range.clamped(to: gap)
             if !(await isZero(piece)) { found.append(piece) }
         }
@@ -47,6 +47,16 @@ struct ContentComparison: Sendable {
     mutating func data(from start: Int64, upTo end: Int64) async -> [Range<Int64>] {
         position = min(start, end)
         return await data(upTo: end, thenAt: end)
+    }
+
+    /// By halving: a disk image may have a million holes.
+    private static func first(of ranges: [Range<Int64>], endingAfter offset: Int64) -> Int {
+        var (low, high) = (0, ranges.count)
+        while low < high {
+            let middle = (low + high) / 2
+            if ranges[middle].upperBound > offset { high = middle } else { low = middle + 1 }
+        }
+        return low
     }
 
     private func isZero(_ piece: Range<Int64>) async -> Bool {

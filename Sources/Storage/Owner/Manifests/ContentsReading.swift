@@ -118,7 +118,11 @@ struct ContentsReading: Sendable {
         var size = 0
         for step in plan.steps {
             switch step {
-            case .entry(let status): size += status.entry.record.variableSize
+            case .entry(let status):
+                // Each name of a file has its own copy of the first segments.
+                size +=
+                    status.entry.record.variableSize + status.entry.record.segments.count * MemoryLayout<Segment>.stride
+                size += status.extents.count * MemoryLayout<Range<Int64>>.stride
             case .segment(let segment): segments.append(segment)
             }
         }

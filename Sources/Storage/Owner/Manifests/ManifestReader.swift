@@ -43,12 +43,23 @@ package struct ManifestReader: Sendable {
     package func records(
         of snapshot: Snapshot, around paths: [TreePath], _ body: ([ManifestRecord]) async throws -> Void
     ) async throws {
+        let index = try await index(of: snapshot)
+        for number in try await index.parts(around: paths) { try await body(try await index.part(number).records()) }
+    }
+
+    /// The segments of a file, from the first.
+    func segments(of path: TreePath, in snapshot: Snapshot) async throws -> SegmentCursor {
+        let index = try await index(of: snapshot)
+        guard let file = try await index.entry(at: path) else { throw ManifestError.damaged }
+        return SegmentCursor(file, in: index)
+    }
+
+    private func index(of snapshot: Snapshot) async throws -> ManifestIndex {
         let parts = try await root(of: snapshot).parts
         let read = Shelf<Int, ManifestPart>(capacity: 16)
-        let index = ManifestIndex(parts: parts.count) { number in
+        return ManifestIndex(parts: parts.count) { number in
             try await read.value(number, size: 1) { try await part(parts[number]) }
         }
-        for number in try await index.parts(around: paths) { try await body(try await index.part(number).records()) }
     }
 
     /// The records of one part.

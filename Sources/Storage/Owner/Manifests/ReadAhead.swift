@@ -24,7 +24,7 @@ struct ReadAhead<Batch: Sendable>: Sendable {
     var isFull: Bool { max(entries, segments) >= Self.countMax || size >= Self.sizeMax }
 
     /// - Parameters:
-    ///   - size: the bytes of its paths, link targets and extended attributes.
+    ///   - size: the bytes of its paths, attributes and whatever else the counts do not bound.
     ///   - needed: the segments that may be taken for it, in order.
     mutating func append(_ batch: Batch, entries: Int, size: Int, needing needed: [Segment]) {
         for segment in needed { slices.expect(segment) }

@@ -111,7 +111,7 @@ package actor SnapshotBrowser {
             if found.entry.kind != .file {
                 status.links = 1
             } else if let further {
-                status.links = 1 + further[found.entry.original ?? found.entry.path, default: 0]
+                status.links = 1 + Int(further[PathMark(found.entry.original ?? found.entry.path), default: 0])
             }
             all.append(status)
         }

@@ -7,6 +7,7 @@ package struct Restore: Sendable {
     private let observer: Observer
     private let namedMax: Int
     private let accounts: AccountMap
+    var orphans = OrphanLinks()
 
     /// - Parameter namedMax: paths that are named of those that could not be restored, and of those that are not in all as they
     ///   were saved.
@@ -49,7 +50,9 @@ package struct Restore: Sendable {
             isCounted: isWhole,
             target: target,
             gate: ByteGate(capacity: context.settings.memoryMax),
-            cacheSize: SliceCache.capacity(within: context.settings.memoryMax), fetches: fetches, writer: writer)
+            cacheSize: SliceCache.capacity(within: context.settings.memoryMax), fetches: fetches, writer: writer,
+            orphans: orphans
+        ) { [context] in try await ManifestReader(context).segments(of: $0, in: snapshot) }
         try await withThrowingTaskGroup(of: Duration?.self) { group in
             group.addTask {
                 try await read(snapshot, select.isEmpty ? [.base] : select, with: reader)
@@ -97,12 +100,14 @@ package struct Restore: Sendable {
             try await manifest.records(of: snapshot, around: paths) { try await reader.read(accounts.apply(to: $0)) }
         }
         try await reader.finish()
-        let orphans = await reader.orphanLinks
-        guard !orphans.isEmpty else { return }
-        try await reader.catchingUp {
-            try await manifest.records(of: snapshot, around: Array(orphans.keys)) {
-                try await reader.readOriginals(accounts.apply(to: $0), wanted: orphans)
+        while case let wanted = await reader.orphanLinks, !wanted.isEmpty {
+            try await reader.catchingUp {
+                try await manifest.records(of: snapshot, around: Array(wanted.keys)) {
+                    try await reader.readOriginals(accounts.apply(to: $0), wanted: wanted)
+                }
             }
+            guard try await reader.endOriginals() else { break }
+            try await manifest.records(of: snapshot, around: paths) { try await reader.findOrphans(in: $0) }
         }
         try await reader.finishOriginals()
     }

@@ -2,27 +2,30 @@ import QuloudCore
 
 /// Reads the manifest ahead of the writer: looks what is there already, and orders the chunks of what is not in good time.
 actor RestoreReader {
+    /// Reads the segments of a file from the manifest once more.
+    typealias Reread = @Sendable (TreePath) async throws -> SegmentCursor
+
     private let selection: [TreePath]
     private let superseded: Restore.Superseded?
     private let filter: RestoreFilter?
     /// The totals are known, and nothing is to be added to them.
-    private let isCounted: Bool
-    private let target: any RestoreTree
+    let isCounted: Bool
+    let target: any RestoreTree
     private let gate: ByteGate
     private let fetches: WorkQueue<AwaitedSlice.Fetch>
-    private let writer: RestoreWriter
+    let writer: RestoreWriter
+    let reread: Reread
     private var ahead: ReadAhead<Batch>
     /// Whether the last file that was read ahead is to be restored.
     private var isAheadWanted = false
     private var open: [OpenDirectory] = []
-    private var current = LargeFile.none
+    var current = LargeFile.none
     /// Nothing in this directory can be restored.
     private var lostDirectory: TreePath?
-    /// Hard links whose originals were not selected: original, and the names it is to get.
-    private(set) var orphanLinks: [TreePath: [TreePath]] = [:]
+    private var orphans: OrphanLinks
     /// Files that are left as they were found, with other content: no link may lead to them.
-    private var occupied: Set<TreePath> = []
-    /// Directories that such links are still to be made in, and those of them that are finished but for that.
+    var occupied: Set<PathMark> = []
+    /// Directories that orphan links are still to be made in, and those of them that are finished but for that.
     private var awaitingLinks: Set<TreePath> = []
     private var almostFinished: [OpenDirectory] = []
 
@@ -38,28 +41,7 @@ actor RestoreReader {
         let attributes: EntryAttributes?
     }
 
-    /// What becomes of the segments of a large file.
     private var isGuest = false
-
-    private enum LargeFile {
-        case none
-        /// Nothing is wanted of it, or it failed already.
-        case skipped
-        /// As far as it was read, all of it is there.
-        case same(SameFile)
-        case written(from: ContentComparison?, isPart: Bool, size: Int64)
-    }
-
-    /// A file that looks as it is to be, so far.
-    private struct SameFile {
-        let path: TreePath
-        let attributes: EntryAttributes
-        let size: Int64
-        let isSmall: Bool
-        let found: FoundEntry
-        var comparison: ContentComparison
-        var segments: [Segment] = []
-    }
 
     /// - Parameters:
     ///   - selection: what is restored with all that is in it.
@@ -69,7 +51,8 @@ actor RestoreReader {
         selection: [TreePath], superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil, isCounted: Bool,
         target: any RestoreTree,
         gate: ByteGate, cacheSize: Int,
-        fetches: WorkQueue<AwaitedSlice.Fetch>, writer: RestoreWriter
+        fetches: WorkQueue<AwaitedSlice.Fetch>, writer: RestoreWriter, orphans: OrphanLinks = OrphanLinks(),
+        reread: @escaping Reread
     ) {
         self.selection = selection
         self.superseded = superseded
@@ -80,6 +63,8 @@ actor RestoreReader {
         ahead = ReadAhead(capacity: cacheSize)
         self.fetches = fetches
         self.writer = writer
+        self.orphans = orphans
+        self.reread = reread
     }
 
     /// Before the first record.
@@ -160,23 +145,22 @@ actor RestoreReader {
         case .special(let path, let attributes, let special):
             try await writer.take(.special(path, attributes, special))
         case .hardLink(let path, let original):
-            if isSelected(original, isFolder: false), !occupied.contains(original),
-                await superseded?(original, false) != true
-            {
+            if await isRestored(original) {
                 try await writer.take(.hardLink(path, original: original))
             } else {
-                orphanLinks[original, default: []].append(path)
+                orphans.add(path, of: original)
                 var directory = path.parent
                 while directory != .base, awaitingLinks.insert(directory).inserted { directory = directory.parent }
             }
         case .file(let path, let attributes, let size, let segments):
-            try await file(path, attributes, size, segments)
+            try await restore(
+                SavedFile(path: path, original: path, attributes: attributes, size: size, segments: segments))
         case .more: break
         }
     }
 
     private func restoreOriginals(_ records: [ManifestRecord], wanted: [TreePath: [TreePath]]) async throws {
-        for record in records {
+        for record in isGuest ? records.map({ GuestRule.record($0) ?? $0 }) : records {
             if case .more(let segments) = record {
                 try await take(segments)
                 continue
@@ -185,7 +169,8 @@ actor RestoreReader {
             guard case .file(let path, let attributes, let size, let segments) = record, let names = wanted[path],
                 let first = names.first
             else { continue }
-            try await file(first, attributes, size, segments)
+            try await restore(
+                SavedFile(path: first, original: path, attributes: attributes, size: size, segments: segments))
             if names.count > 1 {
                 try await endFile()
                 for name in names.dropFirst() { try await writer.take(.hardLink(name, original: first)) }
@@ -199,7 +184,38 @@ actor RestoreReader {
         try await leaveDirectories(notContaining: nil)
     }
 
-    /// After the content of all orphan links was read.
+    // MARK: Orphan links
+
+    /// Those of this pass: each original, and the names that it is to get.
+    var orphanLinks: [TreePath: [TreePath]] { orphans.names }
+
+    /// After the originals of one pass were read. True if more links remain, which `findOrphans` must find.
+    func endOriginals() async throws -> Bool {
+        try await catchUp()
+        try await endFile()
+        guard let next = orphans.next else { return false }
+        orphans = next
+        return true
+    }
+
+    /// Takes the records that `read` has taken, once more.
+    func findOrphans(in records: [ManifestRecord]) async throws {
+        try Task.checkCancellation()
+        for case .hardLink(let path, let original) in records where orphans.covers(original) {
+            guard isSelected(path, isFolder: false), !writer.isMissing(path), await superseded?(path, false) != true,
+                await !isRestored(original)
+            else { continue }
+            orphans.add(path, of: original)
+        }
+    }
+
+    /// Whether a link may lead to this file.
+    private func isRestored(_ original: TreePath) async -> Bool {
+        guard isSelected(original, isFolder: false), !occupied.contains(PathMark(original)) else { return false }
+        return await superseded?(original, false) != true
+    }
+
+    /// After the last pass.
     func finishOriginals() async throws {
         try await catchUp()
         try await endFile()
@@ -240,173 +256,9 @@ actor RestoreReader {
 
     /// What is in a directory that was made just now was put there by this restore. A link whose original was not selected may
     /// come to any directory.
-    private func mayBeThere(_ path: TreePath) -> Bool {
+    func mayBeThere(_ path: TreePath) -> Bool {
         guard let last = open.last, last.path == path.parent else { return true }
         return last.origin != .made
-    }
-
-    // MARK: Files
-
-    private func file(_ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, _ segments: [Segment])
-        async throws
-    {
-        if !isCounted { writer.expect(size) }
-        let isSmall = size <= Int64(BundleRule.fileSizeMax) && segments.count <= 1
-        guard mayBeThere(path) else { return try await make(path, attributes, size, segments, isSmall: isSmall) }
-        let found: FoundEntry?
-        do { found = try await target.look(at: path) } catch {
-            current = .skipped
-            return try writer.report(path, error)
-        }
-        guard let found else { return try await make(path, attributes, size, segments, isSmall: isSmall) }
-        guard let file = found.file, target.overwrites || found.size == size else {
-            return try await replace(path, attributes, size, segments, isSmall: isSmall)
-        }
-        current = .same(
-            SameFile(
-                path: path, attributes: attributes, size: size, isSmall: isSmall, found: found,
-                comparison: ContentComparison(file)))
-        try await take(segments)
-        if isSmall { try await endFile() }
-    }
-
-    /// Makes a file where nothing is in the way, from what an interrupted restore left, if there is such.
-    private func make(
-        _ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, _ segments: [Segment], isSmall: Bool
-    ) async throws {
-        if isSmall { return try await small(path, attributes, size, segments) }
-        let part = mayBeThere(path) ? await target.part(of: path) : nil
-        try await writer.take(.begin(path, attributes, size: size, part: part))
-        current = .written(from: part.map { ContentComparison($0) }, isPart: true, size: size)
-        try await take(segments)
-    }
-
-    private func small(_ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, _ segments: [Segment])
-        async throws
-    {
-        var content: [(Segment, AwaitedSlice)] = []
-        for segment in segments { content.append((segment, try await slice(of: segment))) }
-        try await writer.take(.small(path, attributes, size: size, content))
-    }
-
-    /// Something else is there.
-    private func replace(
-        _ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, _ segments: [Segment], isSmall: Bool
-    ) async throws {
-        guard target.overwrites else {
-            current = .skipped
-            occupied.insert(path)
-            return try writer.report(path, TreeError.taken)
-        }
-        try await make(path, attributes, size, segments, isSmall: isSmall)
-    }
-
-    /// Content of the current file.
-    private func take(_ segments: [Segment]) async throws {
-        for segment in segments {
-            switch current {
-            case .none, .skipped: return
-            case .same(let same): try await compare(segment, with: same)
-            case .written(let source, let isPart, let size):
-                try await write(segment, from: source, isPart: isPart, size: size)
-            }
-        }
-    }
-
-    private func compare(_ segment: Segment, with same: SameFile) async throws {
-        var same = same
-        let end = segment.fileOffset + Int64(segment.length)
-        let isSame = await same.comparison.data(upTo: segment.fileOffset, thenAt: end).isEmpty
-        if isSame, await same.comparison.has(segment) {
-            same.segments.append(segment)
-            current = .same(same)
-            return
-        }
-        try await differs(same, at: segment)
-    }
-
-    /// What was the same so far is taken from what is there; the rest is compared run by run.
-    private func differs(_ same: SameFile, at segment: Segment?) async throws {
-        guard target.overwrites else {
-            current = .skipped
-            occupied.insert(same.path)
-            return try writer.report(same.path, TreeError.taken)
-        }
-        let segments = same.segments + (segment.map { [$0] } ?? [])
-        if same.isSmall {
-            current = .none
-            return try await small(same.path, same.attributes, same.size, segments)
-        }
-        let part = await target.part(of: same.path)
-        try await writer.take(.begin(same.path, same.attributes, size: same.size, part: part))
-        let source = part.map { ContentComparison($0) } ?? same.comparison
-        current = .written(from: source, isPart: part != nil, size: same.size)
-        try await take(segments)
-    }
-
-    private func write(_ segment: Segment, from source: ContentComparison?, isPart: Bool, size: Int64) async throws {
-        if isPart, var part = source {
-            let end = segment.fileOffset + Int64(segment.length)
-            try await clear(&part, upTo: segment.fileOffset, thenAt: end)
-            current = .written(from: part, isPart: true, size: size)
-        }
-        if let source, await source.has(segment) {
-            return try await writer.take(isPart ? .kept(segment) : .reuse(segment, source))
-        }
-        try await writer.take(.write(segment, try await slice(of: segment)))
-    }
-
-    /// What an interrupted restore left may be of another version, with data where this one has a hole.
-    private func clear(_ part: inout ContentComparison, upTo next: Int64, thenAt end: Int64) async throws {
-        for range in await part.data(upTo: next, thenAt: end) { try await writer.take(.zero(range)) }
-    }
-
-    private func endFile() async throws {
-        let ended = current
-        current = .none
-        switch ended {
-        case .none, .skipped: break
-        case .written(let source, let isPart, let size):
-            if isPart, var part = source { try await clear(&part, upTo: size, thenAt: size) }
-            try await writer.take(.end)
-        case .same(var same):
-            guard same.found.size == same.size,
-                await same.comparison.data(upTo: same.size, thenAt: same.size).isEmpty
-            else {
-                try await differs(same, at: nil)
-                return try await endFile()
-            }
-            guard !isShared(same) else {
-                try await differs(same, at: nil)
-                return try await endFile()
-            }
-            try await keep(same)
-        }
-    }
-
-    /// Its attributes are to change, and it has other names, maybe outside of what is restored: it becomes a file of its own.
-    private func isShared(_ same: SameFile) -> Bool {
-        target.overwrites && same.found.links > 1
-            && !same.found.attributes.differences(from: same.attributes).isEmpty
-    }
-
-    /// A file whose content is there, whatever it is called besides.
-    private func keep(_ same: SameFile) async throws {
-        let bytes = same.segments.reduce(Int64(0)) { $0 + Int64($1.length) }
-        let differences = same.found.attributes.differences(from: same.attributes)
-        if await isDatabase(same) { writer.remark(same.path, await target.setAsideLogs(of: same.path)) }
-        guard !differences.isEmpty, target.overwrites else {
-            return writer.keep(same.path, bytes: bytes, but: differences)
-        }
-        try await writer.take(.attributes(same.path, same.attributes))
-        writer.keep(same.path, bytes: bytes, but: [])
-    }
-
-    private func isDatabase(_ same: SameFile) async -> Bool {
-        guard DatabaseFormat.isSize(same.size),
-            let start = try? await same.found.file?.read(at: 0, count: DatabaseFormat.headerCount)
-        else { return false }
-        return DatabaseFormat.isDatabase(start)
     }
 
     // MARK: Selection
@@ -425,7 +277,7 @@ actor RestoreReader {
 
     // MARK: Chunks
 
-    private func slice(of segment: Segment) async throws -> AwaitedSlice {
+    func slice(of segment: Segment) async throws -> AwaitedSlice {
         let (slice, order) = ahead.slices.take(segment)
         let awaited = try await AwaitedSlice(slice, size: order?.ref.plainSize ?? segment.length, in: gate)
         if let order { fetches.put((order, awaited)) }

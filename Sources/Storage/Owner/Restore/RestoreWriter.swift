@@ -86,6 +86,9 @@ actor RestoreWriter {
         progress.update { $0.problems += 1 }
     }
 
+    /// Whether it is known by now that the path is not restored.
+    nonisolated func isMissing(_ path: TreePath) -> Bool { missing.contains(path) }
+
     /// A file whose content is there.
     /// - Parameter differences: what else is other than saved, and stays so.
     nonisolated func keep(_ path: TreePath, bytes: Int64, but differences: [String]) {
@@ -355,7 +358,7 @@ actor RestoreWriter {
 
 /// Paths that were not restored, as several tasks learn of them.
 private final class MissingPaths: Sendable {
-    private let paths = Mutex<Set<TreePath>>([])
-    func insert(_ path: TreePath) { paths.withLock { _ = $0.insert(path) } }
-    func contains(_ path: TreePath) -> Bool { paths.withLock { $0.contains(path) } }
+    private let paths = Mutex<Set<PathMark>>([])
+    func insert(_ path: TreePath) { paths.withLock { _ = $0.insert(PathMark(path)) } }
+    func contains(_ path: TreePath) -> Bool { paths.withLock { $0.contains(PathMark(path)) } }
 }
