@@ -45,6 +45,8 @@ final class FileRestoreFile: RestoreFile {
     private let written = Atomic(0)
     /// Where the last byte written ends.
     private let end: Atomic<Int64>
+    /// Nil where writes go through the page cache. A part is read while it is continued, so it has none.
+    private let direct: DirectWriter?
     private static let stride = 8 << 20
 
     /// Blocks for a few calls.
@@ -74,6 +76,8 @@ final class FileRestoreFile: RestoreFile {
         } catch {
             throw TreeError(error)
         }
+        let kind = part == nil && size >= Self.partSizeMin ? try? FileSystemKind(of: file) : nil
+        direct = kind?.bypassesCacheWell == true ? DirectWriter(file) : nil
         self.folder = folder
         self.pool = pool
         self.path = path
@@ -83,13 +87,16 @@ final class FileRestoreFile: RestoreFile {
     }
 
     deinit {
+        // If this fails, the next restore fetches those bytes again.
+        if isKept, !isFinished.load(ordering: .relaxed) { try? direct?.flush(directly: false) }
         guard let temporary, !isFinished.load(ordering: .relaxed), !isKept else { return }
         try? directory.unlink(temporary)
     }
 
     func write(_ bytes: [UInt8], from start: Int, count: Int, at offset: Int64) async throws(TreeError) {
-        try await pool.tree { [file] () throws(Errno) in
-            try file.write(bytes, from: start, count: count, at: offset)
+        try await pool.tree { [file, direct] () throws(Errno) in
+            guard let direct else { return try file.write(bytes, from: start, count: count, at: offset) }
+            try direct.write(bytes, from: start, count: count, at: offset)
         }
         if count > 0 { note(end: offset + Int64(count)) }
         let (before, now) = written.wrappingAdd(count, ordering: .relaxed)
@@ -112,6 +119,7 @@ final class FileRestoreFile: RestoreFile {
             throw TreeError(.failed, "the file was already finished")
         }
         do throws(TreeError) {
+            try TreeError.catching { () throws(Errno) in try direct?.flush() }
             try setSize(size)
             var notes = AttributeWriter.apply(attributes, to: .open(file))
             let start = size > 0 ? try? file.read(at: 0, count: DatabaseFormat.headerCount) : nil
@@ -154,7 +162,10 @@ final class FileRestoreFile: RestoreFile {
 
     /// Blocking.
     func writeNow(_ bytes: [UInt8], at offset: Int64 = 0) throws(TreeError) {
-        try TreeError.catching { () throws(Errno) in try file.write(bytes, from: 0, count: bytes.count, at: offset) }
+        try TreeError.catching { () throws(Errno) in
+            guard let direct else { return try file.write(bytes, from: 0, count: bytes.count, at: offset) }
+            try direct.write(bytes, from: 0, count: bytes.count, at: offset)
+        }
         if !bytes.isEmpty { note(end: offset + Int64(bytes.count)) }
     }
 

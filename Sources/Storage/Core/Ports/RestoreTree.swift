@@ -97,7 +97,7 @@ package protocol RestoreScratch: Sendable {
 package protocol RestoreFile: Sendable {
     /// What was written stays for the next restore when this one does not finish.
     var isKept: Bool { get }
-    /// Holes between writes stay holes.
+    /// Holes between writes stay holes. A failure may be reported only by a later write, or by `finish`.
     func write(_ bytes: [UInt8], from start: Int, count: Int, at offset: Int64) async throws(TreeError)
     /// Sets size and attributes, then gives the file its name. Returns notes on what the system did not permit.
     func finish(size: Int64, attributes: EntryAttributes) async throws(TreeError) -> [String]
