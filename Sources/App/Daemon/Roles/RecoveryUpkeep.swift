@@ -57,15 +57,15 @@ struct RecoveryUpkeep: Sendable {
     }
 
     private func knownGaps() async throws -> [RecoveryGap] {
-        let held = try RestoreHold(in: directory.state).heldSets(among: try await owner.context.catalog.snapshots())
-        let remainders = try RestoreHold(in: directory.state).remainders()
-        let waiting = configuration.backups.filter { !$0.schedule.isEmpty && held.contains($0.name) }
+        let scheduled = configuration.backups.filter { !$0.schedule.isEmpty }.map(\.name)
+        let snapshots = try await owner.context.catalog.snapshots()
+        let waiting = try RestoreHold(in: directory.state).gaps(scheduled: scheduled, among: snapshots)
         // Status names a damaged file by itself.
         let withheld = (try? directory.inheritance.read())?.undecided(in: configuration).values.map(\.title) ?? []
         let unapplied = withheld.sorted().map { RecoveryGap(.withheld, name: $0, file: directory.recoveredSettings) }
         return try await owner.recoveryGaps(settings: settings) + unapplied
             + (try isBrokerKeyAtRisk ? [RecoveryGap(.brokerKey)] : [])
-            + waiting.map { RecoveryGap(.awaitingRestore, name: $0.name, remainder: remainders[$0.name] ?? nil) }
+            + waiting
     }
 
     private var isBrokerKeyAtRisk: Bool {

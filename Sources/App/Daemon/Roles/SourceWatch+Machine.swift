@@ -18,6 +18,7 @@ extension SourceWatch {
                 stores: saved.stores.compactMap(\.ownStore), replicas: quorum ?? OwnerSettings().quorum)
         }
         readRole.set { RejoinRule.network(of: $0, for: environment.configuration.value) }
+        restoreHold.set(RestoreHold(in: directory.state))
         onNewerHistory.set { try RestoreHold(in: directory.state).extend(from: $0, to: $1) }
     }
 }

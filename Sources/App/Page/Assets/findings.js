@@ -2,7 +2,7 @@
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
 import { address, advice, h, prose, row } from "./dom.js";
 import { icon } from "./icons.js";
-import { restoreEverythingButton } from "./restoring.js";
+import { restoreEverythingButton, restoreSelections } from "./restoring.js";
 import { applied } from "./saving.js";
 import { access, loadOverview, overview } from "./state.js";
 
@@ -43,7 +43,22 @@ const accept = (_, { accepts: set }) => set !== undefined && button("This is int
  * The browser would fail again at what only root may restore. The hint has the command for that.
  * @type {Remedy}
  */
-const endHold = (set, { hint }) => [!hint.startsWith("to restore the rest, run `sudo ") && restoreEverythingButton({ class: "primary" }), backUpButton(set)];
+function endHold(set, { hint, snapshot }) {
+  const mayRestore = !hint.startsWith("to restore the rest, run `sudo ");
+  if (snapshot === undefined) return [mayRestore && restoreEverythingButton({ class: "primary" }), backUpButton(set)];
+  const restore = () => restoreSelections(`the newest snapshot of ${set}`, [{ snapshot, paths: [] }], "overwrite");
+  return [mayRestore && button("Restore the newest…", restore, { class: "primary" }), keepFiles(set)];
+}
+
+/** @type {(set: string) => HTMLElement} */
+const keepFiles = (set) => button("Keep the files as they are", async () => {
+  const text = `The next backup then makes the present files of ${set} its latest snapshot, and retention may forget the newer ones.`;
+  await showOutcome("Accepted", await ask("Go on without the newer snapshots?", h("p", {}, text), "Go on", () => act("accept", { set })));
+  await loadOverview();
+});
+
+/** @type {(set: string) => boolean} */
+const isOutdated = (set) => overview.status.findings.some(({ name, about, snapshot }) => name === "paused" && about === set && snapshot !== undefined);
 
 /** @type {Remedy} */
 const prune = () => button("Free space", async () => {
@@ -71,7 +86,7 @@ const forSet = (remedy) => (about, finding) => {
   const name = finding.accepts ?? about;
   return (overview.status.owner?.sets ?? []).some((set) => set.name === name) && remedy(name, finding);
 };
-const [backUp, editSet] = [forSet(backUpButton), forSet(link("Edit the set", "backups/edit", "name"))];
+const [backUp, editSet] = [forSet((set) => !isOutdated(set) && backUpButton(set)), forSet(link("Edit the set", "backups/edit", "name"))];
 
 /** @type {Remedy} */
 const reload = () => button("Apply the file", async () => {

@@ -65,16 +65,16 @@ async function started(said) {
 
 /**
  * Each selection is a snapshot with paths, or everything.
- * @type {(name: string, selections: object[]) => Promise<void>}
+ * @type {(name: string, selections: object[], existing?: "keep" | "overwrite") => Promise<void>}
  */
-export async function restoreSelections(name, selections) {
+export async function restoreSelections(name, selections, existing = "keep") {
   const settings = await loadSettings();
   const owner = !settings.helperFolders && settings.restoreUser;
   await ask(`Restore ${name}`, [
     choice("Where to?", "where", [["original", "The original place"], ["folder", "Another folder"]]),
     onlyIf("where", ["folder"], await folderField(settings, "restored", "The files keep their full paths below it.")),
     choice("If a different file is already there", "existing", [
-      ["keep", "Keep it", "Only missing files are restored."], ["overwrite", "Replace it", "It is kept aside, so that you can undo this."]]),
+      ["keep", "Keep it", "Only missing files are restored."], ["overwrite", "Replace it", "It is kept aside, so that you can undo this."]], existing),
     settings.helperFolders && !access.hasPassword && notice("attention", "A restore needs the web UI's password. Set one under Settings first."),
     owner && notice("note", `The restore helper is not installed. The node can write only where the user ${owner} may, and the restored files will belong to that user.`),
   ], "Continue", async (answers) => {

@@ -44,6 +44,11 @@ extension StatusReport {
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
             [.unknown, .withheld].contains($0.kind) ? RecoveryGap($0.kind, name: Self.hidden, since: $0.since) : $0
         }
+        for (index, gap) in (machine.recoveryGaps ?? []).enumerated() where gap.newer?.isOfSet == false {
+            report.machine.recoveryGaps?[index].name = "(hidden)"
+            report.machine.recoveryGaps?[index].newer?.backup = "(hidden)"
+            report.machine.recoveryGaps?[index].remainder = nil
+        }
         report.machine.brokerCrowd?.source = machine.brokerCrowd?.source.map { _ in "one address" }
         report.machine.links = machine.links?.withoutAddresses
         report.machine.hub = machine.hub?.withoutAddresses

@@ -9,6 +9,7 @@ extension RecoveryGap {
         let name = SafeText.line(name ?? "")
         let isOverdue = since.map { !time.isWithin(.milliseconds(Self.patienceMilliseconds), $0) } ?? false
         let saving = "make sure that a holder is online; the running node or the next backup then uploads it"
+        if let newer { return newer.finding(time, remainder: remainder) }
         if let remainder { return remainder.finding(of: name) }
         return switch kind {
         case .settings:

@@ -16,7 +16,9 @@ extension StatusReport {
         let parts = [
             overdue, running, pauses, messages(time), ofOwner, holder?.findings(time) ?? [], machine.findings(time),
         ]
-        let found = parts.flatMap(\.self).compactMap(explained)
+        let found = parts.flatMap(\.self).compactMap(explained).map {
+            (machine.recoveryGaps ?? []).redirecting($0, time)
+        }
         // In the order of their importance where they are equally bad.
         report.findings = Finding.Severity.allCases.reversed().flatMap { severity in
             found.filter { $0.severity == severity }

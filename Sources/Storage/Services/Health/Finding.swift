@@ -25,7 +25,7 @@ package struct Finding: Codable, Sendable, Equatable {
     package var name: Name?
     /// The set, holder or peer concerned; empty if the finding is about the whole node.
     package var about = ""
-    /// The last good snapshot, for a finding about a loss at the source.
+    /// The snapshot to restore: the last good one after a loss at the source, or a newer one after a recovery.
     package var snapshot: String?
     /// The argument with which `quloud accept` ends the finding; nil if it does not.
     package var accepts: String?

@@ -22,6 +22,8 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
     package var since: Int64?
     /// For `awaitingRestore`: what the last restore in place did not bring back.
     package var remainder: RestoreRemainder?
+    /// For `awaitingRestore`: a snapshot that a later source has brought. Backups by hand wait for it too.
+    package var newer: NewerSnapshot?
     /// For `withheld`: the file that has the newer settings.
     package var file: String?
 

@@ -22,7 +22,9 @@ extension OwnerService {
             let result = try await makingSpace(for: retried, isRepeatable: task.isRereadable, observer) {
                 try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
                     [task] observer, turn in
-                    try await history.watching {
+                    // A source may have answered while this backup waited for its turn.
+                    if task.isRereadable { try await requireRestored(task.series) }
+                    return try await history.watching {
                         try await Backup(context, tree: tree, turn: turn, stop: stop, observer: observer).run(task)
                     }
                 }

@@ -19,7 +19,7 @@ extension OwnerService {
                 withForgotten: withForgotten, members: members
             ) { found in
                 // Before the catalog has them, in case the process ends in between.
-                if isContinued { try sources.onNewerHistory.value(before, found) }
+                if isContinued || !before.isEmpty { try sources.onNewerHistory.value(before, found) }
                 try await early(found)
             }
             let result = try await history.watching { try await recovery.run() }

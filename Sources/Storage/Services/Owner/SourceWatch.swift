@@ -17,6 +17,8 @@ package final class SourceWatch: Sendable {
     package let readRole = Latest<@Sendable (NetworkRole) -> FormerNetwork?>({ _ in nil })
     /// Called with the snapshots before and after, when a source changes a recovered history. It may be called again.
     package let onNewerHistory = Latest<@Sendable ([Snapshot], [Snapshot]) throws -> Void>({ _, _ in })
+    /// Knows which sets have such snapshots, and have not been restored since.
+    package let restoreHold = Latest<RestoreHold?>(nil)
     /// Why the history of a source that has answered could not be taken.
     let problems = Latest<[NodeID: String]>([:])
     let hearing = AsyncLock()

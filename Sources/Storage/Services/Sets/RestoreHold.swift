@@ -4,67 +4,91 @@ import QuloudRuntime
 
 /// The sets whose schedules wait after a recovery. Their folders are still empty, so a scheduled
 /// backup would make an empty snapshot the latest, and would run its commands against services that are not set up.
-/// A set is released when it is restored in place, or backed up by hand.
+/// A set is released when it is restored in place, or backed up by hand. One that is outdated may not be backed up by
+/// hand either.
 package struct RestoreHold: Sendable {
-    /// The first line is the number of the newest recovered snapshot. Each further line names a set, and after a tab may
-    /// have what a restore has left of it, in JSON.
-    private let file: StateFile<(snapshot: UInt64, sets: [String: RestoreRemainder?])>
+    struct State: Sendable {
+        /// The number of the newest recovered snapshot.
+        var snapshot: UInt64
+        /// By the keys of their series, with what a restore has left of each.
+        var sets: [String: RestoreRemainder?] = [:]
+        /// Those of them for which a later source has brought newer snapshots.
+        var outdated: Set<String> = []
+    }
+
+    /// The first line has the number, and each further line a set. After a tab, the first may have the outdated sets
+    /// and the others a remainder, in JSON.
+    let file: StateFile<State>
 
     package init(in directory: StateDirectory) {
         let remedy = "no scheduled backup runs until you delete it, so do that once your files are restored"
         file = StateFile("awaiting-restore", in: directory, remedy: remedy) { bytes in
             let lines = String(decoding: bytes, as: UTF8.self).split(separator: "\n")
-            let sets = Dictionary(lines.dropFirst().map(Self.set), uniquingKeysWith: { $1 })
-            return lines.first.flatMap { UInt64($0) }.map { ($0, sets) }
+            guard let first = lines.first else { return nil }
+            let (number, outdated) = Self.fields(of: first, [String].self)
+            guard outdated != nil || !first.contains("\t") else { return nil }
+            let sets = lines.dropFirst().map { Self.fields(of: $0, RestoreRemainder.self) }
+            return UInt64(number).map {
+                State(snapshot: $0, sets: Dictionary(sets, uniquingKeysWith: { $1 }), outdated: Set(outdated ?? []))
+            }
         } encode: { hold in
-            let lines = try hold.sets.sorted { $0.key < $1.key }.map { try Self.line(of: $0.key, $0.value) }
-            return (["\(hold.snapshot)"] + lines).flatMap { ($0 + "\n").utf8 }
+            let first = try Self.line("\(hold.snapshot)", hold.outdated.isEmpty ? nil : hold.outdated.sorted())
+            let lines = try hold.sets.sorted { $0.key < $1.key }.map { try Self.line($0.key, $0.value) }
+            return ([first] + lines).flatMap { ($0 + "\n").utf8 }
         }
     }
 
-    private static func set(in line: Substring) -> (String, RestoreRemainder?) {
+    private static func fields<Detail: Decodable>(of line: Substring, _: Detail.Type) -> (String, Detail?) {
         let name = line.prefix { $0 != "\t" }
         let json = Data(line.dropFirst(name.count + 1).utf8)
-        return (String(name), try? JSONDecoder().decode(RestoreRemainder.self, from: json))
+        return (String(name), try? JSONDecoder().decode(Detail.self, from: json))
     }
 
-    private static func line(of set: String, _ remainder: RestoreRemainder?) throws -> String {
-        guard let remainder else { return set }
-        return set + "\t" + String(decoding: try JSONEncoder().encode(remainder), as: UTF8.self)
+    private static func line(_ name: String, _ detail: (some Encodable)?) throws -> String {
+        guard let detail else { return name }
+        return name + "\t" + String(decoding: try JSONEncoder().encode(detail), as: UTF8.self)
     }
 
+    /// Outdated sets stay on hold too, even those without a schedule.
     package func hold(_ sets: [String], after snapshot: UInt64) throws {
-        try file.write((snapshot, Dictionary(sets.map { ($0, nil) }, uniquingKeysWith: { $1 })))
+        // A recovery replaces a file that is damaged.
+        let outdated = (try? file.read())?.outdated ?? []
+        let waiting = outdated.union(sets).map { ($0, RestoreRemainder?.none) }
+        try file.write(State(snapshot: snapshot, sets: Dictionary(uniqueKeysWithValues: waiting), outdated: outdated))
     }
 
     /// For sets that get their schedule later than the recovery began.
     package func hold(also added: Set<String>) throws {
-        guard !added.isEmpty, let (snapshot, sets) = try file.read() else { return }
-        try file.write((snapshot, sets.merging(added.map { ($0, nil) }) { known, _ in known }))
+        guard !added.isEmpty, var state = try file.read() else { return }
+        state.sets.merge(added.map { ($0, nil) }) { known, _ in known }
+        try file.write(state)
     }
 
     func release(_ restored: String) throws {
-        guard let (snapshot, sets) = try file.read() else { return }
-        try file.write((snapshot, sets.filter { $0.key != restored }))
+        guard var state = try file.read() else { return }
+        state.sets.removeValue(forKey: restored)
+        state.outdated.remove(restored)
+        try file.write(state)
     }
 
     func record(_ remainder: RestoreRemainder, of set: String) throws {
-        guard let (snapshot, sets) = try file.read() else { return }
-        try file.write((snapshot, sets.merging([set: remainder]) { $1 }))
+        guard var state = try file.read() else { return }
+        state.sets[set] = remainder
+        try file.write(state)
     }
 
     /// Each set that no restore has released, with nil if none has been tried.
     package func remainders() throws -> [String: RestoreRemainder?] { try file.read()?.sets ?? [:] }
 
     package func heldSets(among snapshots: [Snapshot]) throws -> Set<String> {
-        guard let (recovered, sets) = try file.read() else { return [] }
-        return Set(sets.keys).subtracting(
-            snapshots.filter { $0.number > recovered && $0.notes.importMark == nil }.map(\.notes.set))
+        guard let state = try file.read() else { return [] }
+        let own = snapshots.filter { $0.number > state.snapshot && $0.notes.importMark == nil }
+        return Set(state.sets.keys).subtracting(own.map(\.series.key))
     }
 
     /// Whether this machine was recovered and has not backed anything up since.
     package func isUntouched(among snapshots: [Snapshot]) throws -> Bool {
-        guard let (recovered, _) = try file.read() else { return false }
-        return !snapshots.contains { $0.number > recovered }
+        guard let state = try file.read() else { return false }
+        return !snapshots.contains { $0.number > state.snapshot }
     }
 }

@@ -19,12 +19,15 @@ package struct AcceptRequest: Operation {
         let owner = try node.owner()
         let (context, now) = (owner.context, owner.context.time.now)
         let groups = try chosen(among: await context.catalog.snapshots())
+        let hold = owner.sources.restoreHold.value
+        let unrestored = try hold?.unrestored(among: Array(groups.joined())) ?? []
         let released = groups.flatMap { own in
             let baselines = own.last?.baselines(among: own) ?? []
-            return own.filter { baselines.contains($0) || $0.notes.hold(at: now) != nil }
+            return own.filter { (baselines + unrestored).contains($0) || $0.notes.hold(at: now) != nil }
         }
         let marked = groups.joined().filter { !$0.notes.shrinkMarks.isEmpty || $0.notes.hold != nil }
         try await owner.annotate(Array(marked), observer: OperationEvent.observer(emit)) { $0.acceptChanges() }
+        for snapshot in unrestored { try hold?.accept(snapshot.series) }
         var report = AcceptReport(name: backup, released: released.map(SnapshotReport.init))
         for own in groups { try await accept(own, owner, &report) }
         return report

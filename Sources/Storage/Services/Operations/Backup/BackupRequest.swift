@@ -75,10 +75,12 @@ package struct BackupRequest: Operation {
         }
         let owner = try node.owner()
         if let set {
+            try await owner.requireRestored(Series(set: set))
             return try await owner.backUp(
                 owner.sets.named(set), forcesReading: forcesReading, label: label, emit: emit)
         }
         let (task, settings) = try await work(of: owner)
+        if stream == nil { try await owner.requireRestored(task.series) }
         let stream = try stream.map { try $0.open(in: node) }
         return try await owner.tellingOfBackup("") {
             try await owner.recordingFailure(of: task.series) {

@@ -7,8 +7,11 @@ extension RestoreRequest {
     func updateHold(
         after done: RestoreProgress, of chosen: SnapshotChoice, isWhole: Bool, in node: NodeServices
     ) async throws {
-        let (snapshot, set) = (chosen.snapshot, chosen.snapshot.notes.set)
+        let (snapshot, set) = (chosen.snapshot, chosen.snapshot.series.key)
         guard let hold = node.restoreHold, let waiting = try hold.remainders()[set] else { return }
+        // A newer snapshot may also have arrived during this restore.
+        let unrestored = try hold.unrestored(among: await node.owner().context.catalog.snapshots())
+        guard !unrestored.contains(where: { $0.series == snapshot.series && $0.id != snapshot.id }) else { return }
         if isWhole {
             guard done.problems > 0 else { return try hold.release(set) }
             return try hold.record(await remainder(after: done, of: snapshot, on: node.owner().tree), of: set)

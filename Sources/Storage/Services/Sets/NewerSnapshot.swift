@@ -1,0 +1,39 @@
+import QuloudCore
+import QuloudOwner
+
+/// The newest snapshot of a set or folder, which a later source has added to a recovery. It has not been restored.
+package struct NewerSnapshot: Codable, Sendable, Equatable {
+    package var snapshot: String
+    package var takenAt: Int64
+    /// The set, or the first folder of a backup without one.
+    package var backup: String
+    package var isOfSet: Bool
+
+    /// Files that were restored before are in its way.
+    package var restoreCommand: String { "quloud restore \(snapshot.prefix(12)) --to / --overwrite" }
+    package var acceptCommand: String { "quloud accept \(Wording.argument(backup))" }
+}
+
+extension NewerSnapshot {
+    init(_ newest: Snapshot) {
+        let folder = newest.roots.first.map { PathText.text(newest.base.appending($0)) } ?? ""
+        let set = newest.notes.set
+        self.init(
+            snapshot: newest.id.description, takenAt: newest.createdAt.milliseconds,
+            backup: set.isEmpty ? folder : set, isOfSet: !set.isEmpty)
+    }
+}
+
+extension OwnerService {
+    /// Refuses a backup that would bury snapshots under the older files of an earlier restore.
+    func requireRestored(_ series: Series) async throws {
+        guard let hold = sources.restoreHold.value else { return }
+        let unrestored = try hold.unrestored(among: try await context.catalog.snapshots())
+        guard let newer = unrestored.first(where: { $0.series == series }).map(NewerSnapshot.init) else { return }
+        throw Failure(
+            .history,
+            "\(newer.backup) was not backed up: newer snapshots of it have arrived, and have not been restored",
+            hint: "run `\(newer.restoreCommand)`, which replaces files that differ; "
+                + "to keep the files as they are, run `\(newer.acceptCommand)` and back up again")
+    }
+}
