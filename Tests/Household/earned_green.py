@@ -63,8 +63,9 @@ def story(internet):
         readme.join(nas, "garden")
         eventually("the friend has a replica", lambda: any(
             holder["valid"] + holder["unproved"] for holder in nas.json("quloud status", None)[0]["owner"]["holders"]))
-        expect(findings(nas).get("chunks_below_quorum") == 1, "the missing replicas are a note")
-        nas.sudo("quloud status").says("owner.replicas 1")
+        eventually("no replica is missing", lambda: "chunks_below_quorum" not in findings(nas))
+        nas.sudo("quloud backup docs")
+        expect(nas.json("quloud status")[0]["owner"]["quorum"] == 1, "the default follows the members")
 
     yield a_backup_from_the_future_says_nothing
     yield months_without_a_backup_lead_the_status

@@ -153,7 +153,10 @@ extension ConfigurationKey {
         ),
         .number(
             "owner", "quorum", \.owner.quorum, in: 1...8,
-            "The replication factor: how many different holders store each chunk, 1 to 8."),
+            """
+            The replication factor: how many different holders store each chunk, 1 to 8. On a node with an own store, \
+            3 means one replica for each other member, up to three.
+            """),
         .text(
             "owner", "pieces", \.owner.pieces,
             """

@@ -42,6 +42,12 @@ struct NodeEnvironment: Sendable {
         return !configuration.stores.isEmpty && !hasMembers && !configuration.strangers.store && !isRecovery
     }
 
+    /// The replication factor, with the members as they are now.
+    func replicas(_ configuration: Configuration) -> Int {
+        let holders = friends.roster.map { [$0.host] + $0.members.filter { $0.roles.contains(.hold) }.map(\.node) }
+        return configuration.replicas(withMembers: Set(holders ?? []).subtracting([keys.id]).count)
+    }
+
     func hasOwner(_ configuration: Configuration) -> Bool {
         configuration.owner.enabled && directory.hasOwner && (isRecovery || !directory.isRecovering)
     }

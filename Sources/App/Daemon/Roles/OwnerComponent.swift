@@ -85,7 +85,7 @@ struct OwnerComponent: Component {
             if !new.isStranger, !new.owner.readOnly { _ = try await service.giveUp(service.holdingStrangers()) }
             return false
         }
-        if !new.owner.readOnly { try await service.context.catalog.setQuorum(to: new.owner.quorum) }
+        if !new.owner.readOnly { try await service.context.catalog.setQuorum(to: environment.replicas(new)) }
         if environment.isDaemon { service.sets.expectFirstBackups(at: service.context.time.uptime) }
         service.sets.all = new.backups.map(BackupSet.init)
         let tree = FileSourceTree(timeout: new.owner.readTimeout)
@@ -105,14 +105,24 @@ struct OwnerComponent: Component {
         }
     }
 
-    /// With its first member, a node that was alone begins to ask for the quorum. Runs until cancelled.
+    /// With its first member, a node that was alone begins to ask for the quorum, which may then follow the
+    /// members. Runs until cancelled.
     private func followMembers(of role: OwnerRole) async {
-        await environment.friends.current.follow { _ in reconsiderQuorum(of: role) }
+        await environment.friends.current.follow { _ in
+            let (context, replicas) = (role.service.context, environment.replicas(applied.value))
+            if replicas != context.settings.quorum, !context.settings.readsOnly {
+                do { try await context.catalog.setQuorum(to: replicas) } catch {
+                    environment.logger.tellFailure(of: "changing the replication factor", error)
+                }
+            }
+            reconsiderQuorum(of: role)
+        }
     }
 
     private func reconsiderQuorum(of role: OwnerRole) {
         let (service, settings) = (role.service, settings(applied.value))
-        guard settings.isAlone != service.context.settings.isAlone else { return }
+        let old = service.context.settings
+        guard settings.isAlone != old.isAlone || settings.quorum != old.quorum else { return }
         role.current.set(
             service.reconfigured(settings, tree: service.tree, folders: service.folders, plan: service.plan))
     }
@@ -192,6 +202,7 @@ struct OwnerComponent: Component {
     private func settings(_ configuration: Configuration) -> OwnerSettings {
         var settings = OwnerSettings(configuration)
         settings.strangers = strangers.value
+        settings.quorum = environment.replicas(configuration)
         settings.isAlone = environment.isAlone(configuration, hasMetHolder: hasMetHolder.value)
         let isRescued = network.transport.value?.isRescued == true
         guard isRescued || network.isCutOff.value else { return settings }

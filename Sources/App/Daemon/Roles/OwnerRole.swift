@@ -39,7 +39,7 @@ struct OwnerRole: Sendable {
             let keys = try OwnerKeys(root: root)
             try await check(catalog, belongsTo: keys, directory)
             // What the configuration asks for now is what everything is measured by.
-            if !configuration.owner.readOnly { try await catalog.setQuorum(to: configuration.owner.quorum) }
+            if !configuration.owner.readOnly { try await catalog.setQuorum(to: environment.replicas(configuration)) }
             let service = await makeService(keys, catalog)
             service.sources.connect(to: environment)
             service.context.releaseLock.isSuspended.set(!isWhole)

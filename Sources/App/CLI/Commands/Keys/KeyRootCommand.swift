@@ -25,6 +25,7 @@ struct KeyRootCommand: Command {
         let gaps = status.machine.recoveryGaps ?? []
         let waiting = (status.owner?.stores ?? []).filter(\.needsOldPhrase).map(\.name)
         let isAlone = status.owner?.isAlone == true
+        let quorum = min(configuration.owner.quorum, status.owner?.quorum ?? .max)
         guard waiting.isEmpty else {
             return session.output.text(
                 """
@@ -38,7 +39,7 @@ struct KeyRootCommand: Command {
         session.output.text(
             needsOldWords
                 ? Self.brokerKeyWarning
-                : Self.outcome(copies: copies, quorum: isAlone ? 0 : configuration.owner.quorum, vaults: vaults))
+                : Self.outcome(copies: copies, quorum: isAlone ? 0 : quorum, vaults: vaults))
     }
 
     private static let brokerKeyWarning = """
