@@ -46,10 +46,11 @@ import Testing
             var stores: [Store] = []
             for name in names { stores.append(try await Store(name, in: home)) }
             let indexes = Dictionary(uniqueKeysWithValues: stores.map { ($0.own.id, $0.index) })
-            let ports = StorePorts(
+            var ports = StorePorts(
                 medium: home.rehearsal.ports.medium,
                 openIndex: { StoreIndex(indexes[$0] ?? InMemoryChunkIndex(), .new, complete: {}, close: { _ in }) },
                 keepIndexes: { _ in }, sharesDisk: { _ in false })
+            ports.volume = { _ in DiskVolume(label: "Red Passport", uuid: "0B1E-77A0") }
             let owner = try await home.node().owner()
             let keeper = StoreKeeper(owner.context, ports: ports, isDaemon: true, mayWrite: true) { _ in }
             try await keeper.configure(stores.map(\.own))
@@ -97,6 +98,33 @@ import Testing
             let rehearsal = try #require(try await status(home).rehearsals?.first)
             #expect(rehearsal.state == .passed && rehearsal.form == form)
             #expect(try await !text(home).contains("not rehearsed"))
+            #expect([report].caveat?.contains("`quloud audit`") == true)
+        }
+    }
+
+    @Test func aStoreThatFailedItsRehearsalIsNotUpToDate() async throws {
+        try await withHome { home, stores in
+            let files = stores[0].place.content.files
+            stores[0].place.change { $0.files = files.filter { $0.key == StoreKeyFile.name } }
+            #expect(try await rehearse(home) == [.failed])
+            let failed = try await text(home)
+            #expect(failed.contains("FAILED its rehearsal") && !failed.contains("up to date"), "\(failed)")
+            stores[0].place.change { $0.files = files }
+            #expect(try await rehearse(home) == [.passed])
+            #expect(try await text(home).contains("up to date"))
+        }
+    }
+
+    @Test func aDiskThatDoesNotRespondIsNotCalledEjected() async throws {
+        try await withHome { home, _ in
+            let media = home.rehearsal.media.value
+            home.rehearsal.media.set([:])
+            let refusal = await #expect(throws: Failure.self) { try await home.perform(EjectStoreRequest("usb")) }
+            #expect(refusal?.message.contains("may still be in use") == true)
+            #expect(try await status(home).stores?.first?.mayUnplug == false)
+            home.rehearsal.media.set(media)
+            let ejected = try await home.perform(EjectStoreRequest("usb"))
+            #expect(ejected.state == .ejected)
         }
     }
 
@@ -346,13 +374,18 @@ import Testing
 
     @Test func theSheetNamesEveryPlaceAndNoLink() async throws {
         try await withHome(["usb", "cloud"], holders: 1) { home, stores in
-            let instructions = RecoveryInstructions(.stranger(link: "quloud://secret"), stores: stores.map(\.own.site))
+            let instructions = RecoveryInstructions(.stranger(link: "quloud://secret"), stores: stores.map(\.own))
             let sheet = BlankSheet(try await status(home), host: "<attic>", instructions: instructions)
             for page in [sheet.text(on: "today"), sheet.html(on: "today")] {
                 for fact in ["/mnt/usb", "s3://backups/nas", "friend1", "join LINK --recover", "(home)"] {
                     #expect(page.contains(fact), "\(fact)")
                 }
-                #expect(!page.contains("quloud://"))
+                for fact in [
+                    "Red Passport", "0B1E-77A0", "stores add usb /mnt/usb", "on hold", "old phrase", "download",
+                ] {
+                    #expect(page.contains(fact), "\(fact)")
+                }
+                #expect(!page.contains("quloud://") && !page.contains("stores add cloud"))
             }
             #expect(sheet.html(on: "today").contains("&lt;attic&gt;"))
         }

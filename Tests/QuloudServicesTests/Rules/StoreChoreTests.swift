@@ -285,8 +285,11 @@ import Testing
     @Test func aRecordOfRelease04ClaimsNoLock() throws {
         var record = StoreRecord(addedAt: Timestamp(seconds: 1))
         (record.lockedAt, record.lockedUntil) = (Timestamp(seconds: 2), Timestamp(seconds: 3))
+        record.volume = DiskVolume(label: "red", uuid: "0B1E-77A0")
         var writer = WireWriter()
         record.write(to: &writer)
+        var whole = WireReader(writer.bytes)
+        #expect(try StoreRecord(from: &whole) == record)
         var reader = WireReader(Array(writer.bytes.prefix(118)))
         let old = try StoreRecord(from: &reader)
         #expect(old.lockedAt == record.lockedAt && old.lockedUntil == nil && old.traits.unknown == [.lifecycle])

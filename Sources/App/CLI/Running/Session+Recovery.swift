@@ -11,7 +11,7 @@ extension Session {
             QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
             isService: startCommand(for: file)?.hasPrefix("systemctl") == true,
             program: isWorker ? "quloud-worker" : "quloud",
-            stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site),
+            stores: configuration.stores.filter { !$0.isReadOnly }.compactMap(\.ownStore),
             withStrangers: configuration.strangers.store && !configuration.isStranger)
     }
 }

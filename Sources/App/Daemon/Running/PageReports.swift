@@ -46,7 +46,7 @@ extension RecoveryInstructions {
         self.init(
             QuloudNode.recoveryRoute(configuration), needsRoot: ConfigurationPaths.needsRoot(file),
             isService: file == ConfigurationPaths.machineFile && ServiceManager.isPresent,
-            stores: configuration.stores.filter { !$0.isReadOnly }.map(\.site),
+            stores: configuration.stores.filter { !$0.isReadOnly }.compactMap(\.ownStore),
             withStrangers: configuration.storesBesideFriends)
     }
 }

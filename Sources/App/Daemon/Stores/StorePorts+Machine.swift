@@ -17,6 +17,7 @@ extension StorePorts {
             keepIndexes: indexes.keep, sharesDisk: { await environment.configuration.value.folder(onDiskOf: $0) != nil }
         )
         foldersOnDisk = { await $0.folders(onItsDiskAmong: $1).map(Set.init) }
+        volume = { site in await site.onOwnThread { BlockDisk.volume(under: site.place) } }
     }
 }
 
@@ -46,12 +47,14 @@ extension Configuration {
 extension StoreSite {
     /// nil if a folder does not respond.
     fileprivate func folders(onItsDiskAmong folders: [String]) async -> [String]? {
-        // On a thread of its own: a source may be a mount that hangs.
-        let search: @Sendable () async throws -> [String] = { [place] in
+        await onOwnThread { [place] in folders.filter { BlockDisk.isSame($0, place) } }
+    }
+
+    /// For a look at a mount that may hang; nil if it does.
+    fileprivate func onOwnThread<Value: Sendable>(_ look: @escaping @Sendable () -> Value) async -> Value? {
+        let search: @Sendable () async throws -> Value = {
             try await withoutAwaitingCancellation {
-                await BlockingPool(label: "quloud.store.disk", width: 1).run {
-                    folders.filter { BlockDisk.isSame($0, place) }
-                }
+                await BlockingPool(label: "quloud.store.disk", width: 1).run(look)
             }
         }
         return try? await SystemTime().limit(.seconds(20), search)

@@ -63,11 +63,11 @@ function figures() {
 }
 
 /** @type {(store: OwnStore) => string} */
-function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks, staleSince }) {
+function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks, staleSince, rehearsalFailedAt }) {
   if (destination?.cause) return `${destinationState(destination)}: ${destination.cause}`;
   if (problem) return "Needs attention";
   if (isReadOnly) return "Only read";
-  const stale = staleSince && (staleSince > overview.now ? "last backup at an unknown time" : `no backup since ${date(staleSince)}`);
+  const stale = rehearsalFailedAt ? "failed its rehearsal" : staleSince && (staleSince > overview.now ? "last backup at an unknown time" : `no backup since ${date(staleSince)}`);
   const age = isCurrent ? stale || "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
   if (state === "unplugged" || state === "ejected") return `${state === "ejected" ? "Ejected" : "Unplugged"}; ${age}`;
   if (!isCurrent) return `Catching up; ${count(lackingChunks, "chunk")} to go`;

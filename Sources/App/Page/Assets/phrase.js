@@ -115,6 +115,7 @@ export function recoveryCard() {
       destination === "@holders" ? "The members together" : destination,
       isRunning ? badge("note", "Running") : badge(...REHEARSALS[state]),
       passedAt ? `${date(passedAt)}, ${form} form` : "never"])),
+    quiet("A rehearsal reads only a sample of your files' data. “Audit now” checks the rest for damage."),
     quiet(phraseCheckedAt ? `Your paper copy of the phrase was checked on ${day(phraseCheckedAt)}.` : "No rehearsal has checked your paper copy of the phrase yet."),
     access.isSignedIn && row(button("Rehearse a recovery", rehearse), button("Print the recovery sheet", printBlankSheet)),
   ]);

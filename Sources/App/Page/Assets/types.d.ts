@@ -47,6 +47,7 @@ interface Destination { state: string; cause?: string; since?: number }
 interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
   isCurrent: boolean; isReadOnly: boolean; currentAt?: number; staleSince?: number; mayUnplug: boolean; destination?: Destination;
+  rehearsalFailedAt?: number;
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;

@@ -49,7 +49,12 @@ package struct BlankSheet: Encodable, Sendable {
 
     private static func line(_ store: StoreStatus) -> Line {
         guard let bucket = store.bucket else {
-            return Line(text: "\(store.name), a disk that was mounted on \(store.place)", blank: "The disk is kept at")
+            let marks = [store.label.map { "label “\($0)”" }, store.uuid.map { "UUID \($0)" }].compactMap(\.self)
+            var text = "\(store.name), a disk that was mounted on \(store.place)"
+            if !marks.isEmpty { text += " (\(marks.joined(separator: ", ")))" }
+            if store.needsOldPhrase { text += "; when this sheet was made, it still needed the OLD recovery phrase" }
+            let wanted = store.uuid == nil ? "Its label and UUID (see `lsblk --fs`), and where it is kept:" : nil
+            return Line(text: text, blank: wanted ?? "The disk is kept at")
         }
         return Line(
             text: "\(store.name), the bucket \(store.place) at \(bucket.endpoint)",

@@ -22,7 +22,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
     }
 
     private(set) var route: Route
-    private let stores: [StoreSite]
+    private let stores: [OwnStore]
     private let withStrangers: Bool
     private let needsRoot: Bool
     private let isService: Bool
@@ -31,7 +31,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
 
     package init(
         _ route: Route, needsRoot: Bool = false, isService: Bool = false, program: String = "quloud",
-        stores: [StoreSite] = [], withStrangers: Bool = false
+        stores: [OwnStore] = [], withStrangers: Bool = false
     ) {
         self.withStrangers = withStrangers
         self.stores = stores
@@ -90,7 +90,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
             let own = step("If it backed up to a disk, mount that and run:", "\(program) recover --from FOLDER")
             steps = stores.isEmpty ? [own] + steps : []
         }
-        for store in stores {
+        for store in stores.map(\.site) {
             let lead = steps.isEmpty ? "To recover from" : "Or, to recover from"
             let from = "\(program) recover --from \(Wording.argument(store.place))"
             let options = "--endpoint \(Wording.argument(store.endpoint)) --region \(Wording.argument(store.region))"
@@ -101,13 +101,29 @@ package struct RecoveryInstructions: Sendable, Equatable {
                         "\(from) \(options) --credentials FILE")
                     : step("\(lead) the disk, mount it and run:", from))
         }
+        if !disks.isEmpty { steps.append(Step(text: Self.oldPhrase)) }
+        steps.append(step("Start the node:", isService ? "systemctl start \(program)" : "quloud node"))
+        // Before the restore, because another disk may have newer snapshots.
+        steps += disks.map { disk in
+            step(
+                "Mount the disk \(disk.name) and add it again, so that the node reads it and may write to it:",
+                "\(program) stores add \(Wording.argument(disk.name)) \(Wording.argument(disk.site.place))")
+        }
         return steps + [
-            step("Start the node:", isService ? "systemctl start \(program)" : "quloud node"),
             step("Restore all files to their original locations:", "\(program) restore --all --to /"),
+            step("\(Self.hold) This names what is left to do:", "\(program) status"),
         ]
     }
 
-    private static let opening = "If this machine is lost, install Quloud on another one."
+    private var disks: [OwnStore] { stores.filter { !$0.site.isBucket } }
+
+    private static let source =
+        "Quloud has no download site: keep a copy of its package or archive with the phrase, or get one from a friend."
+    private static let opening = "If this machine is lost, install Quloud on another one.\n" + source
+    private static let oldPhrase =
+        "A disk that has not been plugged in since the recovery phrase was replaced needs the old phrase."
+    private static let hold =
+        "Scheduled backups stay on hold until their files are restored, and every disk and member has answered."
 
     package var text: String {
         Self.opening + "\n"
@@ -116,6 +132,15 @@ package struct RecoveryInstructions: Sendable, Equatable {
 
     /// The same with the setup wizard; empty where only the commands can do it.
     package var browserSteps: [String] {
+        let recovering = wizardSteps
+        guard !recovering.isEmpty else { return [] }
+        let adding =
+            "Mount each disk, and add it again under its old name: " + disks.map(\.name).joined(separator: ", ")
+        return recovering + (disks.isEmpty ? [] : [Self.oldPhrase, adding + "."])
+            + ["Choose “Restore everything”. " + Self.hold]
+    }
+
+    private var wizardSteps: [String] {
         guard !withStrangers else { return [] }
         let open = "Install Quloud on another machine, open its setup link, and choose “Recover a lost machine”."
         switch route {
@@ -131,7 +156,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
                 "Choose “It had joined a friend”, and enter the invitation and the phrase.",
             ]
         case .undecided:
-            let places = stores.map {
+            let places = stores.map(\.site).map {
                 $0.isBucket ? "\($0.place) at \($0.endpoint)" : "the disk that was on \($0.place)"
             }
             return [open]

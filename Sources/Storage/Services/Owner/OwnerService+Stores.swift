@@ -106,11 +106,13 @@ extension OwnerService {
         // A disk's open files are noticed only every few seconds, and a backup may write to it at any moment.
         let isBackingUp = board.work.contains { $0.kind == .backup }
         let staleSince = try await staleSince()
+        let rehearsals = try await rehearsalRecords()
         let statuses = context.stores.all.map { known in
             var status = StoreStatus(
                 known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey,
                 now: context.time.now)
             status.staleSince = staleSince?.milliseconds
+            status.rehearsalFailedAt = rehearsals[known.id.description]?.failure?.at.milliseconds
             if isBackingUp, known.writable != nil { status.mayUnplug = false }
             if rehearsing.target.value?.store?.id == known.id { status.mayUnplug = false }
             return status

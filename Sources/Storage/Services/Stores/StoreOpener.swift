@@ -19,6 +19,10 @@ struct StoreOpener: Sendable {
         if isWritten { try await context.limitLockedUntil(of: store) }
         let obstacle = isWritten ? await medium.writeObstacle() : StoreHolder.readOnly
         let sharesDisk = store.site.isBucket ? false : await ports.sharesDisk(store.site)
+        if !store.site.isBucket, let volume = await ports.volume(store.site) {
+            // It is saved with the rest once the store is open.
+            context.stores.change(store.id) { $0.record.volume = volume }
+        }
         let holder = StoreHolder(
             store, secret: secret, keys: try NodeKeys(secret: secret), on: medium,
             index: try await ports.openIndex(store.id), writeObstacle: obstacle, sharesDisk: sharesDisk, for: context,

@@ -11,6 +11,8 @@ package struct StorePorts: Sendable {
     let sharesDisk: @Sendable (StoreSite) async -> Bool
     /// Those of the folders that would be lost with a store's disk; nil if that could not be found out.
     package var foldersOnDisk: @Sendable (StoreSite, [String]) async -> Set<String>? = { _, _ in nil }
+    /// The file system of a disk; nil if it did not respond.
+    package var volume: @Sendable (StoreSite) async -> DiskVolume? = { _ in nil }
 
     package init(
         medium: @escaping @Sendable (StoreSite) throws -> any StoreMedium,

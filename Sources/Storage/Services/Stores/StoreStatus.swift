@@ -79,6 +79,12 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var suspectChunks: Int?
     /// When the node's newest backup was made, if even that one is overdue. No store is up to date then.
     package var staleSince: Int64?
+    /// When a recovery from it failed in a rehearsal; nil once one has passed.
+    package var rehearsalFailedAt: Int64?
+    /// The label of a disk's file system, when it was last plugged in; nil if it has none, or that is not known.
+    package var label: String?
+    /// The UUID of that file system; nil if it is not known.
+    package var uuid: String?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }
@@ -102,12 +108,20 @@ extension StoreStatus {
             isCurrent: isCurrent && store.role != nil && record.emptiedAt == nil,
             currentAt: record.currentAt?.milliseconds,
             dueAt: known.dueAt(now).milliseconds,
-            mayUnplug: !store.site.isBucket && !known.isInUse && (isCurrent || store.role == nil),
+            mayUnplug: !store.site.isBucket && !known.isInUse && !status.mayHang && (isCurrent || store.role == nil),
             freeBytes: known.attached == nil ? nil : known.freeBytes, listedAt: record.listedAt?.milliseconds,
             needsOldPhrase: store.role != nil && record.owner != nil && record.owner != phrase,
             sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn(at: now))
         if let emptiedAt = record.emptiedAt { destination?.since = emptiedAt.milliseconds }
         if !record.failures.isEmpty { failing = record.failures }
+        (label, uuid) = (record.volume.label, record.volume.uuid)
+        // The table learns it only from a refused write, which a process that has just started has not tried yet.
+        if status.state == .ready, !isCurrent, lackingChunks > 0, let full = known.reserveFailure {
+            (problem, hint, isFull) = (full.message, full.hint, true)
+            destination?.state = .full
+            destination?.cause = full.message
+            destination?.since = nil
+        }
         guard store.site.isBucket else { return }
         bucket = Bucket(
             endpoint: store.site.endpoint, samplePercent: store.samplePercent, sampledBytes: record.sample.bytes,
@@ -115,6 +129,11 @@ extension StoreStatus {
             lockSeconds: store.site.lockSeconds, lockedAt: record.lockedAt?.milliseconds,
             lockedUntil: record.lockedUntil?.milliseconds, traits: record.triedAt == nil ? nil : record.traits)
     }
+}
+
+extension DestinationRecord {
+    /// A call to it may still be blocked, which keeps a disk from being unmounted.
+    var mayHang: Bool { state == .unresponsive || reachability.value == .busy }
 }
 
 extension StoreStatus.State {

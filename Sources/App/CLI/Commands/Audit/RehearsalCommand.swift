@@ -35,6 +35,7 @@ struct RehearsalCommand: Command {
         }
         let reports = try await session.perform(request)
         for report in reports { try session.conclude(report, text: report.text, nil) }
+        if let caveat = reports.caveat { session.output.note(caveat) }
         try session.conclude(reports.shortfall(areNamed: !request.destinations.isEmpty))
     }
 }

@@ -20,6 +20,12 @@ extension RehearsalReport {
 }
 
 extension [RehearsalReport] {
+    /// What a pass leaves open, in either form; nil if none has passed.
+    package var caveat: String? {
+        guard contains(where: { $0.outcome == .passed }) else { return nil }
+        return "a rehearsal reads only a sample of your files' data; run `quloud audit` to check the rest for damage"
+    }
+
     /// - Parameter areNamed: the user has asked for each of them, so one that is absent is a shortfall too.
     package func shortfall(areNamed: Bool) -> Failure? {
         let failed = filter { $0.outcome == .failed }
@@ -50,7 +56,7 @@ extension [RehearsalStatus] {
         for one in self {
             let next = one.dueAt.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "on demand"
             table.add([
-                SafeText.line(one.destination), one.state.text, time.relative(one.passedAt), one.form?.rawValue ?? "–",
+                SafeText.line(one.destination), one.state.text, time.shortAgo(one.passedAt), one.form?.rawValue ?? "–",
                 one.isRunning ? "running" : next,
             ])
         }

@@ -43,6 +43,7 @@ extension StoreStatus {
     var isUnseen: Bool { state != .attached && listedAt == nil && currentAt == nil && chunks == 0 }
 
     private func currentState(_ time: TimeText) -> String {
+        if rehearsalFailedAt != nil { return "caught up, but FAILED its rehearsal" }
         if lackingChunks > 0 { return "caught up, but lacks \(HumanText.count(lackingChunks, "chunk"))" }
         return staleSince.map { "caught up, but the last backup was \(time.ago($0))" } ?? "up to date"
     }
@@ -53,6 +54,7 @@ extension StoreStatus {
         if destination?.state == .busy { return "is busy" }
         if lackingChunks > 0 { return "lacks \(HumanText.count(lackingChunks, "chunk"))" }
         guard isCurrent else { return "is behind" }
+        if rehearsalFailedAt != nil { return "failed its rehearsal" }
         return staleSince == nil ? "is up to date" : "has no recent backup"
     }
 
@@ -82,7 +84,7 @@ extension StoreStatus {
     /// What was checked of a bucket, and what protects it.
     fileprivate func bucketChecks(_ time: TimeText) -> String? {
         guard let bucket, !isReadOnly else { return nil }
-        let listed = listedAt.map { "listed \(time.words($0))" } ?? "not listed yet"
+        let listed = listedAt.map { "listed \(time.ago($0))" } ?? "not listed yet"
         let sampled =
             "read back \(HumanText.count(bucket.sampledChunks, "chunk")) (\(Wording.bytes(bucket.sampledBytes))) since "
             + "\(time.date(bucket.sampledSince)), of at most \(bucket.samplePercent) % a month"
@@ -101,7 +103,8 @@ extension StoreStatus {
         let name = SafeText.line(name)
         guard state != .unplugged else { return "\(name) is not plugged in" }
         let age = currentAt.map { "was last up to date \(time.ago($0))" } ?? "has no complete replica yet"
-        let current = lackingChunks > 0 || staleSince != nil ? "has " + currentState(time) : "is up to date"
+        let hasCaveat = lackingChunks > 0 || staleSince != nil || rehearsalFailedAt != nil
+        let current = hasCaveat ? "has " + currentState(time) : "is up to date"
         let content = isReadOnly ? "is closed" : isCurrent ? current : age
         return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"
     }

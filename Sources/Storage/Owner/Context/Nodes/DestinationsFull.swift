@@ -108,8 +108,17 @@ extension OwnStore {
 
 extension KnownStore {
     /// For a write that the disk or the bucket itself has refused.
-    package var noSpaceFailure: Failure {
-        let shortage = shortage(.disk)
+    package var noSpaceFailure: Failure { failure(at: .disk) }
+
+    /// For an open disk that has only its reserve left; nil for any other store.
+    package var reserveFailure: Failure? {
+        guard attached != nil, let freeBytes, store.kind.reportsSpace else { return nil }
+        let room = freeBytes - OwnStore.reserve(sharesDisk: record.sharesDisk)
+        return room < Announcement.roomMin ? failure(at: .reserve) : nil
+    }
+
+    private func failure(at limit: SpaceLimit) -> Failure {
+        let shortage = shortage(limit)
         return Failure(.partly, "store \(store.name) is \(shortage.state)", hint: shortage.hint)
     }
 

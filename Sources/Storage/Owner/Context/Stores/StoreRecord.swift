@@ -35,6 +35,8 @@ package struct StoreRecord: Observation, Equatable {
     package var failures: [ChoreFailure] = []
     /// The file system that it was last opened on; see `StoreMedium.fileSystemID`.
     package var fileSystem: String?
+    /// How people can recognise that file system.
+    package var volume = DiskVolume()
     /// When its place was first found without it. Only finding the store again ends that.
     package var emptiedAt: Timestamp?
     /// What checks have downloaded from a bucket since the current period began.
@@ -98,6 +100,8 @@ package struct StoreRecord: Observation, Equatable {
         (hasDroppedChunks, keepsOldSnapshots) = (space[0], space[1])
         guard reader.remaining > 0 else { return }
         seriesOnDisk = Set(try reader.all { (reader) throws(WireError) in try reader.longText() })
+        guard reader.remaining > 0 else { return }
+        volume = DiskVolume(label: try reader.longText(), uuid: try reader.longText())
     }
 
     private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
@@ -134,5 +138,6 @@ package struct StoreRecord: Observation, Equatable {
         writer.put(emptiedAt ?? Timestamp(milliseconds: 0))
         writer.put(raw: [hasDroppedChunks, keepsOldSnapshots].map { UInt8($0 ? 1 : 0) })
         writer.put(all: seriesOnDisk.sorted()) { $1.put(long: $0.utf8) }
+        for text in [volume.label, volume.uuid] { writer.put(long: (text ?? "").utf8) }
     }
 }

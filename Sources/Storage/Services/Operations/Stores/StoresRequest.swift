@@ -48,6 +48,13 @@ package struct EjectStoreRequest: Operation {
         try await owner.awaitRehearsalEnd(of: known.id)
         await context.stores.lookAgain.value()
         try await context.stores.known.wait { $0.first { $0.id == known.id }?.attached == nil }
+        if let record = context.stores[known.id]?.status, record.mayHang {
+            let cause = record.cause.map { ": \($0.message)" } ?? ""
+            throw Failure(
+                .failed, "\(store) is not responding, and may still be in use\(cause)",
+                hint: "check the disk and its cable, then run `quloud stores eject \(Wording.argument(store))` again; "
+                    + "if it stays that way, unplug it anyway: the node checks the store when it is back")
+        }
         guard let status = try await owner.storeStatuses()?.first(where: { $0.name == store }) else {
             throw Failure(.notFound, "store \(store) was removed meanwhile")
         }

@@ -1,0 +1,11 @@
+/// What tells a disk's file system from others, as `lsblk --fs` shows it.
+package struct DiskVolume: Sendable, Equatable {
+    package let label: String?
+    package let uuid: String?
+
+    /// An empty text counts as unknown.
+    package init(label: String = "", uuid: String = "") {
+        self.label = label.isEmpty ? nil : label
+        self.uuid = uuid.isEmpty ? nil : uuid
+    }
+}
