@@ -55,6 +55,20 @@ import Testing
         #expect(!login.hasSession(used))
     }
 
+    @Test func aClockThatWasAheadKeepsNoSessionOpen() async throws {
+        let ahead = ManualTime()
+        ahead.advance(by: .seconds(330 * 86_400))
+        let earlier = PasswordLogin(Credentials(), ahead, SeededEntropy(seed: 1)) { [disk] in
+            let bytes = try JSONEncoder().encode($0)
+            disk.bytes.withLock { $0 = bytes }
+        }
+        let key = try await earlier.newSession()
+        #expect(earlier.hasSession(key) && !open().hasSession(key))
+        _ = try await open().newSession()
+        time.advance(by: .seconds(331 * 86_400))
+        #expect(!open().hasSession(key), "it does not return on its date")
+    }
+
     @Test func parallelGuessesAreLimited() async throws {
         let login = open()
         _ = try await login.setPassword(Self.password)

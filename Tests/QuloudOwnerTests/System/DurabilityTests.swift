@@ -416,6 +416,9 @@ private final class WatchedIndex: ChunkIndex {
     func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         try await inner.discarded(before: moment, limit: limit)
     }
+    func trashed(beyond moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.trashed(beyond: moment, limit: limit)
+    }
     func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
         try await inner.lastLeases(before: moment)
     }

@@ -95,6 +95,37 @@ import Testing
         }
     }
 
+    @Test func aFullDiskIsFullBeforeAnyWriteIsRefused() async throws {
+        try await withStore(isBucket: false, holders: 1) { small in
+            _ = try await small.backUp("/films", 6_000_000, seed: 1)
+            let context = try await small.context
+            // All that a new process knows.
+            context.destinations.apply(.attached, to: small.id)
+            let stores = try await small.home.perform(StoresRequest())
+            let table = stores.table(TimeText(now: small.home.time.now.milliseconds))
+            #expect(table.contains("FULL") && !table.contains("catching up"), "\(table)")
+            #expect(try await small.home.alarms().contains { $0.name == .ownStoreFull })
+        }
+    }
+
+    @Test func dataThatWasPrunedWhileTheClockWasAheadLeavesTheTrash() async throws {
+        try await withStore(isBucket: false) { small in
+            let (home, time) = (small.home, small.home.time)
+            let old = try await small.backUp("/films", 1_000_000, seed: 1)
+            _ = try await small.backUp("/letters", 1000, seed: 2)
+            time.pass(Home.day * 330)
+            _ = try await home.node().owner().forget([old]) { _ in }
+            try await home.perform(PruneRequest())
+            time.pass(Home.day * -330)
+            let holder = try #require(try await small.context.stores[small.id]?.holder)
+            try await holder.emptyTrash()
+            #expect(try await holder.context.index.usage().trashedChunks > 0)
+            time.pass(holder.context.settings.trash + .seconds(1))
+            try await holder.emptyTrash()
+            #expect(try await holder.context.index.usage().trashedChunks == 0)
+        }
+    }
+
     @Test(arguments: [false, true]) func anUnfinishedUploadMakesWayForTheNextBackup(isBucket: Bool) async throws {
         try await withStore(isBucket: isBucket) { small in
             let letters = try await small.backUp("/letters", 100_000, seed: 1)

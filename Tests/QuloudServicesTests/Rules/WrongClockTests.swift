@@ -25,7 +25,7 @@ import Testing
 
     enum StoredTime: CaseIterable {
         case backup, backupByHand, failedBackup, drill, firstBackupWithoutDrill, audit, proof, pause, custodyEntry
-        case unsavedSettings, failingChannel, absentOwner
+        case unsavedSettings, failingChannel, absentOwner, metric, hold
     }
 
     struct Row {
@@ -114,6 +114,26 @@ import Testing
                 report.hookProblems = [HookProblem(name: "mail", since: since, text: "refused", waiting: 1)]
                 return report.examined(text).findings.contains { $0.name == .messagesStuck }
             }
+        case .metric:
+            return Row(store: backUp, patience: Home.day * 4) {
+                let lines = try await home.perform(StatusRequest()).metrics(version: "1", text).split(separator: "\n")
+                let sample = lines.first { $0.hasPrefix("quloud_last_protected_snapshot_timestamp_seconds") }
+                let seconds = try #require(sample?.split(separator: " ").last.flatMap { Double($0) })
+                // The manual's alert.
+                return Double(home.time.now.seconds) - seconds > 3 * 86_400
+            }
+        case .hold:
+            let held = try await home.backUp().snapshot
+            let delete = {
+                for number in 0..<12 { home.tree.remove("/home/file\(number)") }
+                try await backUp()
+            }
+            return Row(store: delete, patience: Home.day) {
+                try await backUp()
+                home.time.live(Hold.span + Home.day)
+                try await backUp()
+                return try await !home.snapshots().contains(held)
+            }
         case .absentOwner:
             let absences = Absences()
             let hear = { try absences.heard(.numbered(1), within: Home.day * 3, at: home.time.now) }
@@ -134,6 +154,29 @@ import Testing
             }
             home.time.live(row.patience)
             #expect(try await row.hasCome())
+        }
+    }
+
+    @Test func aClockThatIsBehindShortensNoHold() {
+        let takenAt = Timestamp(seconds: 1_800_000_000)
+        let hold = Hold(until: takenAt.advanced(by: Hold.span + Home.day), files: 1, bytes: 1)
+        #expect(hold.corrected(at: takenAt.advanced(by: Home.day * -330), takenAt: takenAt) == nil)
+        #expect(hold.corrected(at: takenAt.advanced(by: Home.day), takenAt: takenAt) == nil)
+    }
+
+    @Test(arguments: [Duration.seconds(1), Home.day * 330])
+    func nothingThatHasHappenedIsToldInTheFuture(error: Duration) async throws {
+        try await Home.with { home in
+            let time = TimeText(now: home.time.now.milliseconds, isUTC: true)
+            home.time.pass(error)
+            try await home.backUp()
+            try await home.perform(AuditRequest())
+            try await home.perform(DrillRequest(files: 1))
+            var report = try await home.perform(StatusRequest())
+            report.owner?.nextAudit = nil
+            report.owner?.recoverability?.keptUntil = nil
+            let text = report.examined(time).text(time)
+            #expect(text.firstMatch(of: /in a moment|\bin (\d+ s|3[23]\d d)/) == nil, "\(text)")
         }
     }
 }

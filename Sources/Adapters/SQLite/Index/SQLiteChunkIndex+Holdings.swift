@@ -106,6 +106,12 @@ extension SQLiteChunkIndex: ChunkIndex {
             limit: limit)
     }
 
+    package func trashed(beyond moment: Timestamp, limit: Int) throws(ChunkIndexError) -> [Holding] {
+        try holdings(
+            "SELECT number, mask FROM standings WHERE ends_at > ? AND state <> 0 AND state = 1", [.time(moment)],
+            limit: limit)
+    }
+
     package func expired(
         of member: [UInt8]?, before moment: Timestamp, limit: Int
     ) throws(ChunkIndexError) -> [Holding] {

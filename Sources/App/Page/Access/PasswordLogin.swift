@@ -64,16 +64,16 @@ package final class PasswordLogin: Sendable {
 
     func newSession() async throws -> String {
         let key = Access.secret(from: entropy)
-        let (now, end) = (time.now.milliseconds, end)
+        let (valid, end) = (validEnds, end)
         try await change { credentials in
-            let live = credentials.sessions.filter { $0.value > now }.sorted { $0.value > $1.value }
+            let live = credentials.sessions.filter { valid.contains($0.value) }.sorted { $0.value > $1.value }
             credentials.sessions = Dictionary(uniqueKeysWithValues: live.prefix(Self.sessionsMax - 1).map { ($0, $1) })
             credentials.sessions[Self.hash(key)] = end
         }
         return key
     }
 
-    func hasSession(_ key: String) -> Bool { expiry(of: key).map { $0 > time.now.milliseconds } ?? false }
+    func hasSession(_ key: String) -> Bool { expiry(of: key).map(validEnds.contains) ?? false }
 
     /// Writes at most once a day.
     func renew(_ key: String) async throws {
@@ -92,6 +92,12 @@ package final class PasswordLogin: Sendable {
     }
 
     private var end: Int64 { time.now.advanced(by: Self.sessionGoodFor).milliseconds }
+    /// A later end was set by a clock that was ahead, and must not keep a session open for longer.
+    private var validEnds: ClosedRange<Int64> {
+        let now = time.now
+        return (now.milliseconds + 1)...now.advanced(by: Self.sessionGoodFor + Limits.clockSkew).milliseconds
+    }
+
     private func expiry(of key: String) -> Int64? { credentials.withLock { $0.sessions[Self.hash(key)] } }
     private static func hash(_ key: String) -> String { SHA256.hash(Array(key.utf8)).hex }
 

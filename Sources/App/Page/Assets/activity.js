@@ -2,7 +2,7 @@
 import { get } from "./api.js";
 import { button, start } from "./dialogs.js";
 import { address, advice, badge, card, h, heading, more, prose, quiet, row, table } from "./dom.js";
-import { bytes, count, date, relative } from "./format.js";
+import { ago, bytes, count, date } from "./format.js";
 import { later, live, overview } from "./state.js";
 
 /** @type {(operation: RunningOperation) => HTMLElement} */
@@ -23,7 +23,7 @@ function running(title, text, share, operation) {
 /** @type {(job: Job) => HTMLElement} */
 function finished({ title, text, hint, hasProblem, isPartial, isCancelled, warnings, finishedAt = 0 }) {
   return h("li", {},
-    h("h3", {}, title, " ", isCancelled ? badge("attention", "Stopped") : isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, relative(Math.min(finishedAt, overview.now), overview.now))),
+    h("h3", {}, title, " ", isCancelled ? badge("attention", "Stopped") : isPartial ? badge("attention", "Done, with warnings") : hasProblem ? badge("loss", "Failed") : badge("good", "Done"), " ", h("span.quiet", {}, ago(finishedAt, overview.now))),
     h("p.lines", {}, prose(text)), hint && h("p.hint", {}, advice(hint)),
     warnings.length > 0 && more(`${count(warnings.length, "warning")} from ${title}`, h("ul.list", {}, warnings.map((line) => h("li", {}, line)))));
 }
@@ -52,7 +52,7 @@ async function eventList(limit, withAudits) {
   return h("ul.list.events", {}, events.map(({ time, severity, text, fields }) => {
     const details = [fields.subject, fields.reason, fields.error].filter((one) => typeof one === "string" && !text.includes(one));
     const level = severity === "error" ? badge("loss", "Error") : severity === "warning" && badge("attention", "Warning");
-    return h("li", {}, h("time.quiet", { title: date(time) }, relative(Math.min(time, overview.now), overview.now)), h("p", {}, level, " ", prose([text, ...details].join(": "))));
+    return h("li", {}, h("time.quiet", { title: date(time) }, ago(time, overview.now)), h("p", {}, level, " ", prose([text, ...details].join(": "))));
   }));
 }
 
@@ -73,7 +73,7 @@ export function databasesAndLogs() {
   const { databases, logs, now } = overview;
   return [
     databases.length > 0 && card("Databases", table(["Database", "Size", "Backed up", "Drill"], databases.map((one) => [
-      one.path, bytes(one.bytes), relative(one.takenAt, now), one.problem ?? (one.drilledAt ? relative(one.drilledAt, now) : "not yet")]))),
+      one.path, bytes(one.bytes), ago(one.takenAt, now), one.problem ?? (one.drilledAt ? ago(one.drilledAt, now) : "not yet")]))),
     logs.length > 0 && card("Event logs", table(["Log", "Events", "Not uploaded yet"], logs.map((one) => [one.name, one.events, one.waiting]))),
   ];
 }

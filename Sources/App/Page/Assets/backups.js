@@ -5,7 +5,7 @@ import { growthChart } from "./charts.js";
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, problemBox, quiet, row, table } from "./dom.js";
 import { backUpButton } from "./findings.js";
-import { bytes, count, date, relative } from "./format.js";
+import { ago, bytes, count, date, relative } from "./format.js";
 import { emptyState, icon } from "./icons.js";
 import { access, afterJobs, later, live, overview, redraw } from "./state.js";
 
@@ -32,7 +32,7 @@ function stateBadge(set) {
 function setFacts(set) {
   const [{ now }, spare] = [overview, safetyOf(set)?.spareHolders];
   return facts([
-    ["Last backup", !set.lastAt ? "never" : set.lastAt > now + 120_000 ? "unknown" : relative(set.lastAt, now)],
+    ["Last backup", !set.lastAt ? "never" : ago(set.lastAt, now)],
     ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
     spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "holder")}` : "this machine"],

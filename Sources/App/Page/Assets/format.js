@@ -41,6 +41,14 @@ export function relative(time, now) {
   return RELATIVE.format(Math.round(minutes / 1440), "day");
 }
 
+/**
+ * For something that has happened. Clocks may differ by two minutes; a time beyond that says nothing.
+ * @type {(time: number, now: number) => string}
+ */
+export function ago(time, now) {
+  return time > now + 120_000 ? "at an unknown time" : relative(Math.min(time, now), now);
+}
+
 /** @type {(friend: Friend) => string} */
 export function friendName(friend) {
   return friend.name ?? (friend.label || friend.node.slice(0, 12));

@@ -4,7 +4,7 @@ import { get, pause } from "./api.js";
 import { ageBar, dayStrip, legends, qrCode } from "./charts.js";
 import { act, ask, button, copyable, show, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
-import { bytes, date, destinationState, friendName, relative } from "./format.js";
+import { ago, bytes, date, destinationState, friendName } from "./format.js";
 import { choice, input, option, select } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
 import { applied, loadSettings, save } from "./saving.js";
@@ -118,7 +118,7 @@ function friendCard(friend, isHost) {
     facts([
       ["Stores for you", bytes(friend.keepsForUsBytes ?? 0)],
       friend.keptHereBytes !== undefined && ["You store for them", bytes(friend.keptHereBytes) + (friend.grantBytes === undefined ? "" : ` of ${bytes(friend.grantBytes)}`)],
-      ["Last seen", friend.lastSeen ? relative(Math.min(friend.lastSeen, now), now) : "not yet"],
+      ["Last seen", friend.lastSeen ? ago(friend.lastSeen, now) : "not yet"],
     ]),
     h("div.columns", {}, h("div", {}, h("h3.label", {}, "Availability"), dayStrip(friend.days)), h("div", {}, h("h3.label", {}, "Age of proofs"), ageBar(friend.proofAges))),
     access.isSignedIn && more(`Manage ${title}`, row(
@@ -168,7 +168,7 @@ function repairTokens() {
     given.length > 0 && card("Who repairs while you are away", table(["Delegate", "Repair token", "Covers"],
       given.map((token) => [token.name, validity(token), coverage(token)]))),
     held.length > 0 && card("Repairs for others", table(["Owner", "Repair token", "Last seen", "Replicas restored", "Chunks not repaired"],
-      held.map((token) => [token.name, validity(token), relative(Math.min(token.ownerSeenAt, now), now), `${token.restored}`, `${token.unrepaired}`]))),
+      held.map((token) => [token.name, validity(token), ago(token.ownerSeenAt, now), `${token.restored}`, `${token.unrepaired}`]))),
   ];
 }
 

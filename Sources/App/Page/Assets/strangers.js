@@ -2,7 +2,7 @@
 import { get } from "./api.js";
 import { act, ask, button, copyable } from "./dialogs.js";
 import { card, h, notice, prose, quiet, settingRow, table } from "./dom.js";
-import { bytes, date, lines, relative } from "./format.js";
+import { ago, bytes, date, lines } from "./format.js";
 import { input, option, textArea } from "./forms.js";
 import { differences, loadSettings, save } from "./saving.js";
 import { overview, redraw } from "./state.js";
@@ -88,10 +88,10 @@ export async function strangersCard(members) {
       isHost && settingRow("Open network", doorText, button("Change", () => changeDoor(strangers), { "aria-label": "Change: Open network" })),
       mayTakePart && !isPseudonymous && settingRow("Space for strangers", offerText(strangers), button("Change", changeOffer, { "aria-label": "Change: Space for strangers" })),
       mayTakePart && status.owner && settingRow("Your replicas with strangers", copiesText, !isStranger && button(copies ? "Turn off" : "Turn on", () => changeStoring(!copies)))),
-    holders.length > 0 && table(["Stores for you", "Size", "Last seen"], holders.map(({ name, sealedBytes, lastSeen }) => [name, bytes(sealedBytes), relative(Math.min(lastSeen, now), now)])),
+    holders.length > 0 && table(["Stores for you", "Size", "Last seen"], holders.map(({ name, sealedBytes, lastSeen }) => [name, bytes(sealedBytes), ago(lastSeen, now)])),
     door?.link && [h("h3.label", {}, "The link for joining"), copyable(door.link)],
     door?.warning && notice("attention", prose(door.warning)),
     door?.strangers && door.count > 0 && table(["Stranger", "As a holder", "Joined", "Last seen", ""], door.strangers.map(({ node, holder, joinedAt, seenAt }) => [
-      node.slice(0, 12), holder?.slice(0, 12) ?? "–", date(joinedAt), relative(Math.min(seenAt, now), now), button("Expel", () => expel(node.slice(0, 12)), { class: "danger" })])),
+      node.slice(0, 12), holder?.slice(0, 12) ?? "–", date(joinedAt), ago(seenAt, now), button("Expel", () => expel(node.slice(0, 12)), { class: "danger" })])),
   ]);
 }

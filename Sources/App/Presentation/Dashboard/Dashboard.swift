@@ -59,7 +59,7 @@ package struct Dashboard: Sendable {
         for set in owner.sets {
             let next =
                 set.isRunning ? "running" : set.nextAt.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "–"
-            table.add([set.name, time.relative(set.lastAt), next, HumanText.number(set.snapshots)])
+            table.add([set.name, time.shortAgo(set.lastAt), next, HumanText.number(set.snapshots)])
         }
         return rows(of: table, width)
     }
@@ -75,8 +75,8 @@ package struct Dashboard: Sendable {
             let path: String = links?.peer(holder.node)?.pathText ?? ""
             table.add([
                 holder.name ?? (holder.label.isEmpty ? shortID(holder.node) : holder.label),
-                time.relative(holder.lastSeen),
-                time.relative(holder.valid > 0 ? holder.oldestProof : nil), HumanText.bytes(Int(holder.sealedBytes)),
+                time.shortAgo(holder.lastSeen),
+                time.shortAgo(holder.valid > 0 ? holder.oldestProof : nil), HumanText.bytes(Int(holder.sealedBytes)),
                 path,
             ])
         }

@@ -7,7 +7,7 @@ extension FailedCheck {
         let command = "quloud \(check.rawValue)" + (set.isEmpty ? "" : " \(Wording.argument(set))")
         return Finding(
             .attention, check == .audit ? .auditFailed : .drillUnfinished, of: set,
-            "the \(check.rawValue)\(of) failed \(time.words(at)): \(SafeText.line(problem))",
+            "the \(check.rawValue)\(of) failed \(time.ago(at)): \(SafeText.line(problem))",
             hint: "remove the cause, then run `\(command)`")
     }
 }
@@ -30,7 +30,7 @@ extension StoreStatus {
                 hint: "replace the store if it happens again")
         }
         return Finding(
-            .attention, .ownStoreDamaged, of: name, "\(text), last found \(time.words(lostAt))",
+            .attention, .ownStoreDamaged, of: name, "\(text), last found \(time.ago(lostAt))",
             hint: "\(cause); then run `quloud repair` and `quloud audit --node \(Wording.argument(name))`, "
                 + "which ends this alarm if it finds no more damage")
     }

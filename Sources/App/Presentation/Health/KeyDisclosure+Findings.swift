@@ -9,7 +9,7 @@ extension [KeyDisclosure] {
             let (person, vault) = (SafeText.line(one.person), SafeText.line(one.vault))
             return Finding(
                 one.isDelayed && one.at > time.now - 7 * day ? .attention : .note, .keyReleased, of: one.id,
-                "\(person) obtained the key to vault \(vault) \(time.words(one.at))",
+                "\(person) obtained the key to vault \(vault) \(time.ago(one.at))",
                 hint: "to protect future backups with a new key, run "
                     + "`quloud vault entitle \(Wording.argument(vault)) --end \(shortID(one.id))`")
         }

@@ -6,7 +6,7 @@ extension [RevokedWorker] {
     func findings(_ time: TimeText) -> [Finding] {
         filter { $0.at > time.now - 30 * 86_400_000 }.map { worker in
             let (name, text) = (
-                SafeText.line(worker.name), "worker \(SafeText.line(worker.name)) was revoked \(time.words(worker.at))"
+                SafeText.line(worker.name), "worker \(SafeText.line(worker.name)) was revoked \(time.ago(worker.at))"
             )
             guard !worker.unsettledVaults.isEmpty else { return Finding(.note, .workerRevoked, of: worker.name, text) }
             return Finding(

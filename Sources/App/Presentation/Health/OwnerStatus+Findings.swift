@@ -104,7 +104,7 @@ extension OwnerStatus {
                     .attention, .historyForked,
                     "another machine is using this recovery phrase, or this machine was rolled back: "
                         + "a witness has a checkpoint signed with your key that is not in this node's history "
-                        + "(found \(time.words(fork.foundAt)))",
+                        + "(found \(time.ago(fork.foundAt)))",
                     hint: "stop the other machine, or run `quloud recover` on this one if it was rolled back; "
                         + "if neither applies, your recovery phrase is compromised: "
                         + "replace it with `quloud key rotate --root`"))
@@ -271,7 +271,7 @@ extension OwnerStatus {
         (databases?.lost ?? []).map { lost in
             Finding(
                 .loss, .drillFailed, of: lost.path.text,
-                "\(lost.path) could not be restored in the drill \(time.words(lost.at)): "
+                "\(lost.path) could not be restored in the drill \(time.ago(lost.at)): "
                     + SafeText.line(lost.problem),
                 hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud database drill` again")
         }
@@ -292,7 +292,7 @@ extension OwnerStatus {
             return Finding(
                 .loss, .drillFailed, of: drill.set,
                 "\(HumanText.count(drill.failed, "file"))\(of) could not be restored in the drill "
-                    + time.words(drill.finishedAt),
+                    + time.ago(drill.finishedAt),
                 hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud drill` again")
         }
     }

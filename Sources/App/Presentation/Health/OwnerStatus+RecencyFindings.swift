@@ -39,7 +39,7 @@ extension OwnerStatus {
         let name = SafeText.line(set.name)
         let fact =
             time.isPast(lastAt)
-            ? "\(name) has not been backed up since \(time.date(lastAt)) (\(time.words(lastAt)))"
+            ? "\(name) has not been backed up since \(time.date(lastAt)) (\(time.ago(lastAt)))"
             : "the last backup of \(name) \(time.age(ofBackup: lastAt))"
         // It keeps its name as it grows late, so that it is not announced twice.
         if var failed = failure(of: set, time) {

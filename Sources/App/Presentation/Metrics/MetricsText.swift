@@ -1,6 +1,9 @@
 /// Samples of metrics, in the text format of Prometheus.
 struct MetricsText {
     private var samples: [Metric: [(labels: [String], value: String)]] = [:]
+    private let time: TimeText
+
+    init(_ time: TimeText) { self.time = time }
 
     /// - Parameter labels: the values, in the order of `Metric.labels`.
     mutating func add(_ metric: Metric, _ value: Double?, _ labels: String...) {
@@ -21,8 +24,19 @@ struct MetricsText {
         samples[metric, default: []].append((labels, isTrue ? "1" : "0"))
     }
 
-    /// A point in time, from milliseconds.
-    mutating func add(_ metric: Metric, at time: Int64?, _ labels: String...) {
+    /// When something has happened, from milliseconds. A time in the future becomes 0, because an alert on its age
+    /// would stay silent for that time, and for a missing sample too.
+    mutating func add(_ metric: Metric, at past: Int64?, _ labels: String...) {
+        let known = past.map { time.isPast($0) ? $0 : 0 }
+        add(metric, milliseconds: known, labels: labels)
+    }
+
+    /// When something is due, from milliseconds.
+    mutating func add(_ metric: Metric, deadline: Int64?, _ labels: String...) {
+        add(metric, milliseconds: deadline, labels: labels)
+    }
+
+    private mutating func add(_ metric: Metric, milliseconds time: Int64?, labels: [String]) {
         guard let time, samples[metric]?.contains(where: { $0.labels == labels }) != true else { return }
         samples[metric, default: []].append((labels, Self.seconds(time)))
     }

@@ -3,8 +3,8 @@ import QuloudServices
 
 extension StatusReport {
     /// What `/metrics` answers, and `quloud metrics` prints: the numbers of a status that was examined, as Prometheus reads them.
-    package func metrics(version: String) -> String {
-        var metrics = MetricsText()
+    package func metrics(version: String, _ time: TimeText = .current) -> String {
+        var metrics = MetricsText(time)
         metrics.add(.info, true, version, shortID(node))
         metrics.add(.running, isRunning && waiting == nil)
         if isRunning { metrics.add(.connected, waiting == nil && machine.isBrokerAway != true) }
@@ -20,7 +20,7 @@ extension StatusReport {
         }
         if let free = machine.freeBytes { metrics.add(.diskFree, free) }
         if let size = machine.totalBytes { metrics.add(.diskSize, size) }
-        metrics.add(.certificate, at: machine.certificates.map(\.endsAt).min())
+        metrics.add(.certificate, deadline: machine.certificates.map(\.endsAt).min())
         return metrics.text
     }
 }
@@ -37,7 +37,7 @@ extension OwnerStatus {
         for set in sets {
             metrics.add(.lastSnapshot, at: set.lastAt, set.name)
             metrics.add(.lastProtected, at: set.lastProtectedAt, set.name)
-            metrics.add(.due, at: set.dueAt, set.name)
+            metrics.add(.due, deadline: set.dueAt, set.name)
             metrics.add(.failed, set.problem != nil, set.name)
             let item = recoverability?.item(ofSet: set.name)
             metrics.add(.whole, item?.isWhole ?? false, set.name)
@@ -51,7 +51,7 @@ extension OwnerStatus {
             metrics.add(.storeLacking, store.lackingChunks, store.name)
             metrics.add(.storeCurrent, at: store.currentAt, store.name)
         }
-        metrics.add(.keptUntil, at: recoverability?.keptUntil)
+        metrics.add(.keptUntil, deadline: recoverability?.keptUntil)
         // Backups without a set, or all of them.
         if sets.isEmpty { metrics.add(.lastSnapshot, at: lastSnapshotAt, "") }
         metrics.add(.lastProof, at: lastAudit?.finishedAt)

@@ -61,6 +61,8 @@ package protocol ChunkIndex: Sendable {
     /// Trashed holdings whose time in the trash ended before `moment`, and damaged or missing ones whose lease did;
     /// oldest first.
     func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding]
+    /// Trashed holdings whose time in the trash ends after `moment`, in any order.
+    func trashed(beyond moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding]
     /// Stored holdings whose lease ended before `moment`, oldest first; only those of one member if its tag is given.
     func expired(of member: [UInt8]?, before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding]
     /// For each member whose stored holdings all have leases that end before `moment`, one that ends last. In order

@@ -51,6 +51,7 @@ package struct ExpireLeases: Sendable {
     /// Deletes released and damaged chunks whose time is over. Returns how many.
     /// - Parameter early: by how much that time is cut short.
     package func emptyTrash(early: Duration = .zero) async throws -> Int {
+        if context.settings.isOwnStore { try await correctTrashEnds() }
         var removed = 0
         // Nothing is deleted on the word of an index that may be damaged.
         while !Task.isCancelled, !context.mayLackRows {
@@ -63,6 +64,18 @@ package struct ExpireLeases: Sendable {
         // Packs that were not worth copying last time are no reason to wake the disk.
         if removed > 0 || isScarce || !context.isQuietTime { try await FreeSpace(context).run(isUrgent: isScarce) }
         return removed
+    }
+
+    /// Starts the time in the trash anew for chunks that were released while the clock was ahead. Never for members:
+    /// it may be this clock that is behind now, and their trash protects them against an intruder. A member's release
+    /// is accepted only while both clocks agree.
+    private func correctTrashEnds() async throws {
+        let end = context.time.now.advanced(by: context.settings.trash)
+        while !Task.isCancelled, !context.mayLackRows {
+            let late = try await context.index.trashed(beyond: end.advanced(by: Limits.clockSkew), limit: Self.batch)
+            guard !late.isEmpty else { return }
+            _ = try await changingIfUnchanged(late) { try await trash($0, until: end) }
+        }
     }
 
     /// For a full own store. A bucket does not know how little space it has left, so nothing is left for later.

@@ -37,6 +37,10 @@ struct MountedIndex: ChunkIndex, HeadStore {
         try await mount.lookAtIndex()
         return try await inner.discarded(before: moment, limit: limit)
     }
+    func trashed(beyond moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await mount.lookAtIndex()
+        return try await inner.trashed(beyond: moment, limit: limit)
+    }
     func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
         try await mount.lookAtIndex()
         return try await inner.lastLeases(before: moment)

@@ -58,6 +58,9 @@ struct ObservedIndex: ChunkIndex, HeadStore {
     func discarded(before moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
         try await inner.index.discarded(before: moment, limit: limit)
     }
+    func trashed(beyond moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        try await inner.index.trashed(beyond: moment, limit: limit)
+    }
     func lastLeases(before moment: Timestamp) async throws(ChunkIndexError) -> [Holding] {
         try await inner.index.lastLeases(before: moment)
     }

@@ -230,6 +230,9 @@ package enum ChunkIndexConformance: String, ConformanceRule {
         let (found, others) = self == .trashCountsByItsOwnEnd ? (discarded, expired) : (expired, discarded)
         try require(others, is: [], "holdings in another state")
         try require(found.map(\.key), is: expected.map { .numbered($0) }, "expired holdings")
+        let late = holdings.filter { $0.state == .trashed && $0.trashedUntil ?? $0.leaseUntil > moment }
+        let trashed = try await index.trashed(beyond: moment, limit: 10)
+        try require(trashed.map(\.key).sorted(), is: late.map(\.key).sorted(), "holdings that stay in the trash")
         if self == .expiredIsBounded {
             let two = try await index.expired(of: nil, before: moment, limit: 2)
             try require(two.map(\.key), is: [.numbered(2), .numbered(4)], "the first two expired")

@@ -147,6 +147,11 @@ package final class InMemoryChunkIndex: ChunkIndex, HeadStore {
         return Array(ended.prefix(max(limit, 0)))
     }
 
+    package func trashed(beyond moment: Timestamp, limit: Int) async throws(ChunkIndexError) -> [Holding] {
+        let late = sorted { $0.state == .trashed && $0.trashedUntil ?? $0.leaseUntil > moment }
+        return Array(late.prefix(max(limit, 0)))
+    }
+
     package func expired(
         of member: [UInt8]?, before moment: Timestamp, limit: Int
     ) async throws(ChunkIndexError) -> [Holding] {

@@ -18,7 +18,7 @@ extension CardReport {
             if holder.isUnasked == true { unasked += "\(name) was not checked: \(UnaskedNodeReport.reason)\n" }
         }
         let losses = holders.reduce(0) { $0 + $1.lost.count }
-        return "\(HumanText.count(chunks, "chunk")), from an audit token written \(time.relative(issuedAt))\n"
+        return "\(HumanText.count(chunks, "chunk")), from an audit token written \(time.shortAgo(issuedAt))\n"
             + table.text + unasked
             + (losses == 0
                 ? "" : "ask the owner to run `quloud audit` and `quloud repair` to replace the lost replicas\n")

@@ -101,7 +101,7 @@ extension HeldTokenReport {
     func summary(_ time: TimeText) -> String {
         var parts = [state.text(expiring: expiresAt, time)]
         if state == .active {
-            parts += [HumanText.count(chunks, "chunk"), "owner seen \(time.words(min(ownerSeenAt, time.now)))"]
+            parts += [HumanText.count(chunks, "chunk"), "owner seen \(time.ago(ownerSeenAt))"]
             if isOwnerAway, unchecked > 0 {
                 parts.append("\(HumanText.count(unchecked, "replica")) not checked")
             }

@@ -14,7 +14,7 @@ extension Recoverability {
         for item in backups + items.filter({ $0.kind == .database && !$0.survivesMachineLoss }) {
             guard item.isUnchecked != true else {
                 table.add(
-                    [item.title, time.relative(item.wholeAt)] + Array(repeating: "not checked", count: 3) + ["–"])
+                    [item.title, time.shortAgo(item.wholeAt)] + Array(repeating: "not checked", count: 3) + ["–"])
                 continue
             }
             table.add([

@@ -11,10 +11,10 @@ extension [DatabaseReport] {
             ("database", .left), ("set", .left), ("size", .right), ("backed up", .left), ("last drill", .left),
         ])
         for database in self {
-            let tried = database.drilledAt.map { time.relative($0) } ?? "never"
+            let tried = database.drilledAt.map { time.shortAgo($0) } ?? "never"
             table.add([
                 database.path.text, database.set.isEmpty ? "–" : database.set, HumanText.bytes(Int(database.bytes)),
-                time.relative(database.takenAt), database.problem == nil ? tried : "failed \(tried)",
+                time.shortAgo(database.takenAt), database.problem == nil ? tried : "failed \(tried)",
             ])
         }
         return table.text

@@ -26,7 +26,7 @@ extension FriendsReport {
             ("proofs", .right), ("failed", .right), ("online", .right), (hasPaths ? "path" : "", .left),
         ])
         for friend in friends {
-            let joined = friend.joinedAt.map { time.relative($0) } ?? "broker host"
+            let joined = friend.joinedAt.map { time.shortAgo($0) } ?? "broker host"
             guard friend.node != isHere else {
                 table.add([friend.name, "this node", "", "", "", "", "", ""])
                 continue

@@ -4,7 +4,7 @@ extension HoldingsReport {
     package func text(_ time: TimeText) -> String {
         var facts = Facts()
         facts.add("stored", "\(stored.text), from \(HumanText.count(runs, "backup")) by other members")
-        facts.add("received", "oldest \(time.relative(oldestAt)), newest \(time.relative(newestAt))")
+        facts.add("received", "oldest \(time.shortAgo(oldestAt)), newest \(time.shortAgo(newestAt))")
         if let firstLeaseEndsAt, let lastLeaseEndsAt {
             facts.add(
                 "leases end", "between \(time.date(firstLeaseEndsAt)) and \(time.date(lastLeaseEndsAt))")
@@ -15,7 +15,7 @@ extension HoldingsReport {
         }
         facts.add(
             "served",
-            "\(HumanText.count(proved, "proof")) (last: \(time.relative(lastProvedAt))) and "
+            "\(HumanText.count(proved, "proof")) (last: \(time.shortAgo(lastProvedAt))) and "
                 + "\(HumanText.count(retrieved, "chunk")) since the daemon started")
         if let leavesAt { facts.add("draining", "to be empty by \(time.date(leavesAt))") }
         facts.add("free space", "\(HumanText.bytes(Int(freeBytes))) of \(HumanText.bytes(Int(capacityBytes)))")

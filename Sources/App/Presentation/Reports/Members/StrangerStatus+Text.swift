@@ -9,8 +9,8 @@ extension StrangerStatus {
             var table = Table([("stranger", .left), ("as a holder", .left), ("joined", .left), ("last seen", .left)])
             for one in strangers {
                 table.add([
-                    shortID(one.node), one.holder.map(shortID) ?? "–", time.relative(one.joinedAt),
-                    time.relative(one.seenAt),
+                    shortID(one.node), one.holder.map(shortID) ?? "–", time.shortAgo(one.joinedAt),
+                    time.shortAgo(one.seenAt),
                 ])
             }
             parts.append(table.text)

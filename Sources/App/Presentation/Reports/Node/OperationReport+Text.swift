@@ -9,7 +9,7 @@ extension [OperationReport] {
             let origin = operation.origin == .page ? "web UI" : operation.origin.rawValue
             let state = operation.isPaused ? "paused" : report.work?.state ?? "running"
             let title = SafeText.line(operation.title)
-            let started = time.words(Swift.min(operation.startedAt, time.now))
+            let started = time.ago(operation.startedAt)
             return "\(operation.id)  \(title) (\(origin), started \(started)): \(state)\n"
         }.joined()
     }

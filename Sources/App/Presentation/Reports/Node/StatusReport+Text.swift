@@ -52,7 +52,7 @@ extension OwnerStatus {
         }
         for partial in partialSnapshots ?? [] {
             let size = "\(HumanText.count(partial.files, "file")) (\(HumanText.bytes(Int(partial.bytes))))"
-            facts.add("partial", "snapshot \(shortID(partial.id)) with \(size), \(time.relative(partial.createdAt))")
+            facts.add("partial", "snapshot \(shortID(partial.id)) with \(size), \(time.shortAgo(partial.createdAt))")
         }
         facts.add("chunks", "\(HumanText.number(chunks)) (\(HumanText.bytes(Int(sealedBytes))) encrypted)")
         if snapshots > 0, isAlone != true {
@@ -80,20 +80,20 @@ extension OwnerStatus {
         if !proving.isEmpty { facts.add("auditing", proving.joined(separator: "; ")) }
         if drills.count > 1 {
             let each = drills.map {
-                "\($0.set.isEmpty ? "others" : SafeText.line($0.set)) \(time.relative($0.finishedAt))"
+                "\($0.set.isEmpty ? "others" : SafeText.line($0.set)) \(time.shortAgo($0.finishedAt))"
             }
             facts.add("last drills", each.joined(separator: ", "))
         } else if let drill = drills.first {
             let first = HumanText.duration(Duration(reported: drill.firstFileSeconds))
             facts.add(
                 "last drill",
-                "\(time.relative(drill.finishedAt)): restored \(HumanText.count(drill.files, "file")), "
+                "\(time.shortAgo(drill.finishedAt)): restored \(HumanText.count(drill.files, "file")), "
                     + "the first after \(first)")
         }
-        if let phraseCheckedAt { facts.add("phrase", "checked against the paper \(time.relative(phraseCheckedAt))") }
+        if let phraseCheckedAt { facts.add("phrase", "checked against the paper \(time.shortAgo(phraseCheckedAt))") }
         if let databases {
             let sound = HumanText.count(databases.drilled - databases.lost.count, "database")
-            facts.add("databases", "\(sound) restored and checked, last drill \(time.relative(databases.lastAt))")
+            facts.add("databases", "\(sound) restored and checked, last drill \(time.shortAgo(databases.lastAt))")
         }
         for work in work { facts.add("in progress", work.line) }
         guard isAlone != true else { return facts }
@@ -123,10 +123,10 @@ extension OwnerStatus {
         ])
         for holder in holders {
             table.add([
-                nodeText(holder.node, holder.name), holder.label, time.relative(holder.lastSeen),
+                nodeText(holder.node, holder.name), holder.label, time.shortAgo(holder.lastSeen),
                 HumanText.number(holder.valid),
                 HumanText.number(holder.unproved), HumanText.number(holder.suspect), HumanText.number(holder.lost),
-                HumanText.bytes(Int(holder.sealedBytes)), time.relative(holder.valid > 0 ? holder.oldestProof : nil),
+                HumanText.bytes(Int(holder.sealedBytes)), time.shortAgo(holder.valid > 0 ? holder.oldestProof : nil),
             ])
         }
         let states = holders.compactMap { holder -> String? in
@@ -157,7 +157,7 @@ extension OwnerStatus.Coverage {
 
 extension OwnerStatus.Audit {
     package func text(_ time: TimeText) -> String {
-        "\(time.relative(finishedAt)): \(HumanText.number(challenged)) audited, \(HumanText.number(valid)) valid, "
+        "\(time.shortAgo(finishedAt)): \(HumanText.number(challenged)) audited, \(HumanText.number(valid)) valid, "
             + "\(HumanText.number(suspect)) suspect, \(HumanText.number(lost)) lost"
     }
 }

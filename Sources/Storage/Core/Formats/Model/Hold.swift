@@ -20,6 +20,14 @@ package struct Hold: Hashable, Sendable {
         self.init(until: Timestamp(milliseconds: fields[0]), files: Int(fields[1]), bytes: fields[2])
     }
 
+    /// The same hold counted from `now`, if a clock that was ahead has made it last longer than any may; else nil.
+    /// - Parameter takenAt: of the held snapshot. A clock that shows an earlier time may be the wrong one.
+    package func corrected(at now: Timestamp, takenAt: Timestamp) -> Hold? {
+        let latest = now.advanced(by: Self.span)
+        guard until.since(latest) > Limits.clockSkew, takenAt <= now else { return nil }
+        return Hold(until: latest, files: files, bytes: bytes)
+    }
+
     package var tag: String { "\(Self.prefix)\(until.milliseconds):\(files):\(bytes)" }
 }
 

@@ -32,6 +32,12 @@ struct SourceCheck: Sendable {
         var result = Result()
         result.record.turnover = former.turnover
         result.record.mounts = facts.mounts.sorted()
+        for earlier in all where earlier.series == new.series {
+            guard let hold = earlier.notes.hold?.corrected(at: new.createdAt, takenAt: earlier.createdAt) else {
+                continue
+            }
+            result.holds[earlier.id] = hold
+        }
         if let last = (all + [new]).bySeries.last?.dropLast().last {
             try await compare(with: last, baselines: last.baselines(among: all), former, &result)
         }
