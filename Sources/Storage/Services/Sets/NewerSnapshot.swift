@@ -1,5 +1,4 @@
 import QuloudCore
-import QuloudOwner
 
 /// The newest snapshot of a set or folder, which a later source has added to a recovery. It has not been restored.
 package struct NewerSnapshot: Codable, Sendable, Equatable {
@@ -21,19 +20,5 @@ extension NewerSnapshot {
         self.init(
             snapshot: newest.id.description, takenAt: newest.createdAt.milliseconds,
             backup: set.isEmpty ? folder : set, isOfSet: !set.isEmpty)
-    }
-}
-
-extension OwnerService {
-    /// Refuses a backup that would bury snapshots under the older files of an earlier restore.
-    func requireRestored(_ series: Series) async throws {
-        guard let hold = sources.restoreHold.value else { return }
-        let unrestored = try hold.unrestored(among: try await context.catalog.snapshots())
-        guard let newer = unrestored.first(where: { $0.series == series }).map(NewerSnapshot.init) else { return }
-        throw Failure(
-            .history,
-            "\(newer.backup) was not backed up: newer snapshots of it have arrived, and have not been restored",
-            hint: "run `\(newer.restoreCommand)`, which replaces files that differ; "
-                + "to keep the files as they are, run `\(newer.acceptCommand)` and back up again")
     }
 }
