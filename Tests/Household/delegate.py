@@ -198,8 +198,7 @@ class Absence:
         self.laptop.sudo(f"quloud join {self.hub.address} {code} --recover --words-file -", given=" ".join(old.words))
         owner = peers.status(self.laptop)["owner"]
         expect(owner["valid"] + owner["unproved"] == COPIES * owner["chunks"] > 0, f"all copies are found: {owner}")
-        # No catalog head was written after its loss.
-        self.laptop.sudo("quloud recover --without shed")
+        expect("awaitedSources" not in owner, "shed is not awaited, although no catalog head tells of its removal")
         self._shorten_grace("40s")
         readme.start(self.laptop)
         for number, films in enumerate(self.films):

@@ -46,6 +46,7 @@ import manual_friends
 import manual_upkeep
 import member_disk
 import mounts
+import old_phrase
 import outages
 import outsiders
 import own_buckets
@@ -82,7 +83,7 @@ STORIES = {
     "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     "store-states": store_states.story, "member-disk": member_disk.story,
-    **all_sources.STORIES,
+    **all_sources.STORIES, **old_phrase.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,

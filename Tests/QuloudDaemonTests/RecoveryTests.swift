@@ -10,6 +10,51 @@ import Testing
 @testable import QuloudDaemon
 
 @Suite(.serialized) struct RecoveryTests {
+    private func recover(_ words: [String], _ request: RecoverRequest = .init(), in fleet: Fleet) async throws
+        -> RecoverReport
+    {
+        try await QuloudNode.recover(
+            words: words, request, configuration: Self.recovered(in: fleet), overriding: [],
+            configurationFile: fleet.folder + "/recovered.toml", logger: .silent, emit: { _ in })
+    }
+
+    private static func recovered(in fleet: Fleet) -> Configuration {
+        fleet.node("recovered") { $0.holder.enabled = false }
+    }
+
+    private func backUp(_ owner: Configuration, in fleet: Fleet) async throws {
+        mkdir(fleet.folder + "/source", 0o755)
+        try AtomicFile.write([1], to: Array("\(fleet.folder)/source/file".utf8), replacing: true)
+        _ = try await fleet.perform(BackupRequest(paths: [RawText(fleet.folder + "/source")]), owner)
+    }
+
+    @Test(.timeLimit(.minutes(10))) func aSourceStaysGivenUpWhenTheCatalogIsMadeAgain() async throws {
+        try await Fleet.with(holders: 1, quorum: 2) { fleet, owner, words in
+            try await fleet.runningHolders(1..<2) { try await backUp(owner, in: fleet) }
+            #expect(try await recover(words, in: fleet).awaited?.map(\.name) == ["holder1"])
+            _ = try await fleet.perform(GiveUpSourcesRequest(["holder1"]), Self.recovered(in: fleet))
+            #expect(try await recover(words, RecoverRequest(withoutList: true), in: fleet).awaited == nil)
+        }
+    }
+
+    @Test(.timeLimit(.minutes(10))) func onlyALaterPhraseTakesThePlaceOfARecoveredOne() async throws {
+        try await Fleet.with(holders: 1, quorum: 1) { fleet, owner, words in
+            let other = fleet.node("other", quorum: 1) { $0.holder.enabled = false }
+            let otherWords = try await fleet.initialise(other) ?? []
+            for node in [owner, other] { try await backUp(node, in: fleet) }
+            _ = try await recover(words, in: fleet)
+            let refusal = await #expect(throws: Failure.self) { try await recover(otherWords, in: fleet) }
+            #expect(refusal?.message.contains("a different recovery phrase") == true)
+            #expect(try await QuloudNode.recoveryWords(Self.recovered(in: fleet)) == words)
+
+            let newer = Promise<[String]>()
+            _ = try await QuloudNode.changeRoot(owner, logger: .silent, emit: { _ in }) { newer.fulfil(.success($0)) }
+            try await backUp(owner, in: fleet)
+            #expect(try await recover(newer.value(), in: fleet).snapshots == 2)
+            #expect(try await QuloudNode.recoveryWords(Self.recovered(in: fleet)) == newer.value())
+        }
+    }
+
     @Test(.timeLimit(.minutes(10))) func anInterruptedRecoveryIsNoOwnerAndCanBeRepeated() async throws {
         try await Fleet.with(holders: 3) { fleet, owner, words in
             let source = fleet.folder + "/source"

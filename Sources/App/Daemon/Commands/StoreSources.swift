@@ -32,12 +32,24 @@ extension NodeSetup {
         guard !sources.isEmpty else { return self }
         let keys = try OwnerKeys(root: TypedWords.root(words))
         var setup = self
-        for source in sources { setup.sources.append(try await source.found(for: keys)) }
+        for source in sources { setup.sources.append(try await find(source, for: keys)) }
         for (index, source) in sources.enumerated() {
             try directory.create()
             try source.keepCredentials(for: &setup.sources[index], in: directory)
         }
         return setup
+    }
+
+    /// The catalog has the key of a configured store under any phrase, and can tell an earlier phrase from a later one.
+    private func find(_ source: StoreChoice, for keys: OwnerKeys) async throws -> Configuration.Store {
+        do { return try await source.found(for: keys) } catch let failure as Failure where failure.kind == .wrongKey {
+            var found = try await source.found(for: nil)
+            guard directory.hasCatalog, let known = configuration.stores.first(where: { $0.id == found.id }) else {
+                throw failure
+            }
+            found.name = known.name
+            return found
+        }
     }
 
     /// Writes the lost machine's stores to the configuration, and those that the recovery has read.

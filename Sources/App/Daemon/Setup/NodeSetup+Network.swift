@@ -64,6 +64,7 @@ extension NodeSetup {
         } catch {
             // What the stores gave is worth keeping.
             network?.problem = Failure(explaining: error).message
+            if await FormerCatalog(in: directory)?.isPhraseReplaced == true { report.noteReplacedPhrase() }
         }
         return host.settings
     }

@@ -21,6 +21,8 @@ extension NodeSetup {
         let newestSnapshot: UInt64
         let network: NetworkEstate
         let files: FoundFiles
+        let history: Set<HeadMark>
+        let head: HeadMark?
 
         init(_ context: OwnerContext) async throws {
             let catalog = context.catalog
@@ -31,6 +33,8 @@ extension NodeSetup {
             expelledStrangers = try await catalog.expelledStrangers()
             newestSnapshot = try await catalog.allSnapshots().map(\.number).max() ?? 0
             network = try await NetworkEstate(catalog)
+            history = Set(try await catalog.history())
+            head = try await catalog.head()?.mark
         }
     }
 
@@ -176,15 +180,15 @@ extension NodeSetup {
 
     /// - Parameters:
     ///   - isNewMachine: false where the same owner was here before, with its files and its configuration.
-    ///   - isContinued: an earlier recovery has set the machine up, and this one has added a source.
     ///   - becomesHost: the machine takes over the lost one's broker.
     func inherit(
-        _ estate: Estate, isNewMachine: Bool, isContinued: Bool, becomesHost: Bool, _ report: inout RecoverReport,
+        _ estate: Estate, after start: RecoveryStart, isNewMachine: Bool, becomesHost: Bool,
+        _ report: inout RecoverReport,
         emit: Emit
     ) throws {
         guard !configuration.owner.readOnly else { return }
         var sets = configuration.backups
-        if isContinued || !isNewMachine, let known = try directory.inheritance.read(), known.isOpen {
+        if !start.isEmpty || !isNewMachine, let known = try directory.inheritance.read(), known.isOpen {
             sets = try inheritChanges(since: known, estate, &report)
             // Snapshots that are new to this machine would count as its own, and release their sets.
             if !isNewMachine, report.headSequence > known.head {
@@ -208,7 +212,7 @@ extension NodeSetup {
         let hold = RestoreHold(in: directory.state)
         // Of the sets that were here before, those that have been restored stay released.
         let released =
-            isContinued ? try Set(configuration.backups.map(\.name)).subtracting(hold.heldSets(among: [])) : []
+            start.isContinued ? try Set(configuration.backups.map(\.name)).subtracting(hold.heldSets(among: [])) : []
         let held = scheduled.filter { !released.contains($0) }
         try hold.hold(held, after: estate.newestSnapshot)
         report.settings?.heldSets = held

@@ -125,7 +125,7 @@ struct NodeSetup: Sendable {
     }
 
     /// Of a node that was never complete: nobody was shown its words.
-    private func removeKeys() {
+    func removeKeys() {
         for path in [
             directory.ownerKey, directory.nodeKey, directory.fabricKey, directory.login, directory.authority,
             directory.roster,
@@ -134,135 +134,7 @@ struct NodeSetup: Sendable {
         }
     }
 
-    func recover(
-        words: [String], oldWords: [String]? = nil, _ request: RecoverRequest, logger: Logger, emit: @escaping Emit
-    ) async throws -> RecoverReport {
-        try checkRescue()
-        let root = try TypedWords.root(words)
-        let isPseudonym = RootSecret.isPseudonym(root)
-        if isPseudonym { try checkPseudonym(true) }
-        let founding = try oldWords.map { try TypedWords.root($0) } ?? root
-        try directory.create()
-        try await RootKeys(directory).settle(logger.noting)
-        let isContinued = isMending ? false : try await continuesRecovery(request)
-        if isContinued { try require(root, of: OwnerKeyFile(path: directory.ownerKey)) }
-        let aside = isContinued ? nil : try begin(root)
-        let isNewMachine = aside == nil && !isMending
-        var setup = self
-        setup.forgotten = await forgotten(in: aside)
-        let madeNode = !directory.hasNode
-        let madeFabric = access(directory.fabricKey, F_OK) != 0
-        // Its list of friends was lost with the machine that ran their broker. They bring it back.
-        let gathersFriends = configuration.runsSharedBroker && !directory.state.members.exists
-        do {
-            if madeNode {
-                try SecretFile.node.write(SecretBytes(random: NodeKeys.secretCount), to: directory.nodeKey)
-            }
-            // Friends know the broker of whoever has these words again.
-            if madeFabric || oldWords != nil && isGathering {
-                try SecretFile.fabric.write(
-                    OwnerKeys.fabricSecret(root: founding), to: directory.fabricKey, replacing: true)
-            }
-            if gathersFriends {
-                try directory.state.members.write(.init(MemberList(gathering: .init(since: SystemTime().now))))
-            }
-            var (report, estate) = try await setup.rebuild(request, isMarked: isPseudonym, logger: logger, emit: emit)
-            let hosting = try await rejoin(&report, &estate, request, root: root, logger: logger, emit: emit)
-            if access(file, F_OK) != 0 {
-                try writeConfiguration()
-            } else if gathersFriends {
-                // The file may come from an earlier `recover --from`.
-                let listen = overriding.filter { $0.key == "broker.listen" }
-                if !listen.isEmpty { try ConfigurationEdit.set(listen, in: file) }
-            }
-            if !hosting.isEmpty { try ConfigurationEdit.set(hosting, in: file) }
-            // Without it, the node could not reach the copies that it has just found.
-            let strangers = overriding.filter { $0.key == "strangers.store" }
-            if !strangers.isEmpty { try ConfigurationEdit.set(strangers, in: file) }
-            try inherit(
-                estate, isNewMachine: isNewMachine, isContinued: isContinued, becomesHost: gathersFriends, &report,
-                emit: emit)
-            report.list(hosting, in: file)
-            if isPseudonym { try keepPseudonymous() }
-            try inheritStores(from: isNewMachine ? estate.settings : nil, into: &report)
-            inheritFiles(estate.files, into: &report)
-            if isNewMachine, !isContinued, !configuration.owner.readOnly { try lateSettings(estate, report).begin() }
-            _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
-            if let aside {
-                if (try? aside.key.isLocked) == true {
-                    emit(
-                        OperationEvent(
-                            Note(
-                                .keyUnlocked, subject: directory.ownerKey,
-                                "no longer protected by a passphrase; run `quloud key passphrase` to set one")))
-                }
-                try aside.complete()
-            }
-            return report
-        } catch {
-            if !isContinued { removeOwner() }
-            // A friend may have admitted this node's id already.
-            if madeNode, rescuers.isEmpty { unlink(directory.nodeKey) }
-            if madeNode { unlink(directory.peers) }
-            if madeFabric { unlink(directory.fabricKey) }
-            for source in sources where aside == nil && !isContinued {
-                StoreChoice.forgetCredentials(of: source, in: configuration)
-            }
-            if gathersFriends { try? directory.state.forgetHosting() }
-            try aside?.putBack()
-            unlink(directory.recoveryMark)
-            throw await explaining(error)
-        }
-    }
-
-    /// Puts the key where no owner is, or the same one with an old catalog, which is kept beside the new one. Nobody else works in the
-    /// directory meanwhile. Returns what was there.
-    private func begin(_ root: SecretBytes) throws -> OwnerAside? {
-        let lock = try DirectoryLock(Array(directory.path.utf8))
-        defer { lock.close() }
-        if directory.isSettingUp {
-            // Half a node, of which nobody knows the words.
-            removeKeys()
-            unlink(directory.setupMark)
-        }
-        var aside: OwnerAside?
-        if directory.isRecovering {
-            aside = try OwnerAside(interruptedIn: directory)
-            try aside?.moveAway()
-            if let aside { try require(root, of: aside.key) }
-            removeOwner()
-        } else if directory.hasOwner || directory.hasCatalog {
-            try require(root, of: OwnerKeyFile(path: directory.ownerKey))
-            aside = OwnerAside(directory, at: SystemTime().now)
-        }
-        // Whatever happens from here on can be repeated: until the mark is gone, nobody takes what is here for an owner.
-        try AtomicFile.write(aside?.name ?? [], to: Array(directory.recoveryMark.utf8), permissions: 0o600)
-        try aside?.moveAway()
-        try SecretFile.owner.write(root, to: directory.ownerKey)
-        return aside
-    }
-
-    /// The owner that is here has these words, or it is left alone.
-    private func require(_ root: SecretBytes, of key: OwnerKeyFile) throws {
-        guard access(key.path, F_OK) == 0 else {
-            throw Failure(
-                .failed, "\(directory.path) contains a catalog, but not its owner key",
-                hint: "run `quloud fix`, or recover into another --data-dir")
-        }
-        guard try key.headKey() == OwnerKeys(root: root).headKey else {
-            throw Failure(
-                .failed, "\(directory.path) already contains an owner with a different recovery phrase",
-                hint: "recover into another --data-dir")
-        }
-    }
-
-    private func removeOwner() {
-        for path in [directory.ownerKey] + ["", "-wal", "-shm"].map({ directory.catalog + $0 }) { unlink(path) }
-    }
-
-    private var isGathering: Bool { (try? directory.state.members.read()?.list.gathering) != nil }
-
-    private func writeConfiguration() throws {
+    func writeConfiguration() throws {
         let paths = ConfigurationPaths.current(environment: Environment.all())
         let text = try ConfigurationTemplate.render(overriding: overriding, paths: paths)
         let folder = file[..<(file.lastIndex(of: "/") ?? file.startIndex)]

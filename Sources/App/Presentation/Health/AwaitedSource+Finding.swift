@@ -11,7 +11,14 @@ extension AwaitedSource {
 
     /// How to bring it within reach, and how to go on without it.
     package var remedy: String {
-        "\(supply); if it is gone for good or has nothing newer, run `quloud recover --without \(Wording.argument(name))`"
+        let without = "run `quloud recover --without \(Wording.argument(name))`"
+        let again = "stop the node and run `quloud recover` with the new phrase"
+        switch phrase {
+        case .replaced:
+            return "\(again), and with --from for a store that has moved; if that phrase is lost, \(without)"
+        case .doubted: return "if you have replaced the recovery phrase, \(again); if not, \(without)"
+        case nil: return "\(supply); if it is gone for good or has nothing newer, \(without)"
+        }
     }
 
     private var supply: String {
@@ -35,7 +42,8 @@ extension AwaitedSource {
     var finding: Finding {
         Finding(
             .attention, .recoveryWaits, of: name,
-            "backups are on hold: the recovery has not heard from \(title), which may have newer ones"
+            "backups are on hold: the recovery \(phrase == nil ? "has not heard from" : "cannot read") \(title), "
+                + "which may have newer ones"
                 + (problem.map { " (\(SafeText.line($0)))" } ?? ""), hint: remedy)
     }
 }
@@ -43,7 +51,10 @@ extension AwaitedSource {
 extension [AwaitedSource] {
     /// For the end of a command's output.
     package var text: String {
-        let lines = map { "  \($0.title): \($0.remedy)" }
+        let lines = map { source in
+            let problem = source.phrase == nil ? nil : source.problem
+            return "  \(source.title): " + (problem.map { "\($0); " } ?? "") + source.remedy
+        }
         let heading = "you can restore now, but backups are on hold until the recovery has heard from:"
         return ([heading] + lines).joined(separator: "\n")
     }

@@ -43,6 +43,8 @@ package final class HeadSurvey: Sendable {
         state.withLock { $0.found.values.sorted { Self.rank($0) > Self.rank($1) } }
     }
     var kept: [NodeID: CatalogHead?] { state.withLock(\.kept) }
+    /// Those that said that they keep none.
+    var headless: Set<NodeID> { Set(kept.filter { $0.value == nil }.keys) }
     /// Heads that nodes kept once, newest first.
     package var earlier: [Found] {
         state.withLock { state in

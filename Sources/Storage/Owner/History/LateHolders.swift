@@ -7,6 +7,7 @@ struct LateHolders: Sendable {
     let unanswered: Set<NodeID>
     /// Those that did say it.
     let heard: Set<NodeID>
+    let headless: Set<NodeID>
     /// The newest of their heads that the recovered history lacks.
     let unknownHead: HeadMark?
 
@@ -22,6 +23,7 @@ struct LateHolders: Sendable {
         _ = try await context.destinations.awaiting(connected) { try await survey.ask(expected) }
         unanswered = survey.missing(of: connected)
         heard = Set(survey.kept.keys)
+        headless = survey.headless
         let history = Set(try await context.catalog.history())
         unknownHead = survey.found.map(\.record.mark).first { !history.contains($0) }
     }

@@ -17,6 +17,19 @@ package struct NamedSources: Sendable {
         return try [RecoverySource](encoded: content)
     }
 
+    /// What other branches of a forked history list. A recovery has proposed their entries again.
+    /// - Throws: `WireError` if a record is malformed; `CatalogError`.
+    package func ofOtherBranches() async throws -> [RecoverySource] {
+        try await proposed().flatMap { try [RecoverySource](encoded: $0) }
+    }
+
+    private func proposed() async throws -> [[UInt8]] {
+        try await context.catalog.proposals(limit: .max).compactMap {
+            guard case .extended(ExtensionRecord.sources, let content) = $0.entry.fact else { return nil }
+            return content
+        }
+    }
+
     /// The members that a broker host's log has as holders. No other log of an earlier release names any.
     package func admittedHolders() async throws -> [RecoverySource] {
         let holders = try await context.catalog.toldMembers().values.filter { $0.roles.contains(.hold) }
@@ -31,7 +44,9 @@ package struct NamedSources: Sendable {
         guard let last = try await context.catalog.lastLeaf(of: .extended, about: ExtensionRecord.sources) else {
             return fact
         }
-        return try last.index < log.tail || last.entry().fact != fact ? fact : nil
+        guard try last.index >= log.tail && last.entry().fact == fact else { return fact }
+        // Another branch's list must not have the last word.
+        return try await proposed().isEmpty ? nil : fact
     }
 
     private func current() async throws -> [RecoverySource] {
@@ -46,14 +61,17 @@ package struct NamedSources: Sendable {
 
     /// A head is drafted before the receipts of its backup are in, so members that offer space count too.
     private func peers() async throws -> [RecoverySource] {
-        let holding = try await context.holdingNodes()
-        var offers = context.destinations.table.records.filter { $1.kind.isPeer && $1.freeBytes ?? 0 > 0 }
-            .mapValues(\.label)
+        let disks = try await context.exportDisks()
+        let unaskable = disks.union(context.destinations.nodes(where: \.isRemoved))
+        let allHolding = try await context.holdingNodes()
+        let holding = allHolding.subtracting(unaskable)
+        var offers = context.destinations.table.records
+            .filter { $1.kind.isPeer && $1.freeBytes ?? 0 > 0 && !unaskable.contains($0) }.mapValues(\.label)
         if holding.isEmpty, offers.isEmpty {
             guard let found = try await firstOffers() else { return [.network] }
-            offers = found
+            offers = found.filter { !unaskable.contains($0.key) }
         }
-        for own in [context.ownNode, context.policy.exportDisk?.node].compactMap(\.self) { offers[own] = nil }
+        if let own = context.ownNode { offers[own] = nil }
         // In a large network, most of those never get a chunk.
         let peers = holding.union(offers.count > HolderGroup.smallNetworkMax ? [] : Array(offers.keys))
         let labels = Dictionary(try await context.catalog.nodes().map { ($0.id, $0.label) }) { $1 }
@@ -62,7 +80,10 @@ package struct NamedSources: Sendable {
             let name = context.peerName(of: node) ?? (label.isEmpty ? node.short : label)
             return RecoverySource(member: node, name: name)
         }
-        return members.isEmpty && !(holding.isEmpty && offers.isEmpty) ? [.network] : members
+        // Some member is going to import what is on an export's disk.
+        let isExported = context.policy.exportDisk != nil || !disks.isDisjoint(with: allHolding)
+        let hasPeers = !holding.isEmpty || !offers.isEmpty || isExported
+        return members.isEmpty && hasPeers ? [.network] : members
     }
 
     /// The labels of the holders with space. A small first backup drafts its head before any has announced itself.

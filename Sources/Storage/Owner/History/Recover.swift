@@ -20,6 +20,8 @@ package struct RecoverResult: Sendable {
     package var late: Set<NodeID> = []
     /// The ids of the sources whose catalog heads the recovered history covers.
     package var heard: Set<NodeID> = []
+    /// The peers among them that have no head under this recovery phrase.
+    package var headless: Set<NodeID> = []
     package var spread = ReplicaSpread()
 }
 
@@ -64,7 +66,11 @@ package struct Recover: Sendable {
             result.unanswered.formUnion(givenUp.union(late.unanswered))
             result.offline = members.subtracting(here).subtracting(late.connected)
             result.late = late.connected
-            result.heard = context.sources(among: result.heard.union(late.heard))
+            let answering = result.heard.union(late.heard)
+            let headless = context.headlessSources(result.headless.union(late.headless), among: answering)
+            result.heard = context.sources(among: answering)
+            // The owner goes on with this phrase, whatever an intruder has put in its place.
+            result.headless = withForgotten ? [] : headless
             guard let head = late.unknownHead else { return result }
             guard attempts < Self.attemptsMax else { throw HistoryError(found: head, known: result.headSequence) }
             let text = "found on a holder that came online late; recovering again, since it may list newer snapshots"
@@ -97,7 +103,8 @@ package struct Recover: Sendable {
 
     private func run(among here: Set<NodeID>) async throws -> RecoverResult {
         if let note = context.clock.warning("the recovery") { observer(.note(note)) }
-        let (heads, earlier, heard) = try await heads(expecting: here)
+        let (heads, survey) = try await heads(expecting: here)
+        let (earlier, heard) = (survey.earlier, Set(survey.kept.keys))
         guard let highest = heads.first ?? earlier.first else { throw RecoverError.noHead }
         // Whoever stole these words could have said so, too.
         if !withForgotten, heads.contains(where: { successor(to: $0.head) != nil }) { throw RecoverError.replaced }
@@ -121,6 +128,7 @@ package struct Recover: Sendable {
         let known = Set(heads.map(\.record.mark) + branches.flatMap(\.list.history) + previous(of: heads))
         var result = try await rebuild(branches, without: unread, after: newest, known: known, learner: learner)
         result.heard = heard
+        result.headless = survey.headless.intersection(heard)
         result.spread = await learner.spread
         for store in context.stores.all where !heard.contains(store.id) && !store.isAway {
             observer(.note(Note(.recoveryGap, subject: "store \(store.store.name)", store.silence)))
@@ -132,9 +140,7 @@ package struct Recover: Sendable {
 
     /// Every head that nodes keep, newest first. Each node's word counts once, and everybody who announced itself is waited
     /// for: one node must not hide what an honest one keeps. So is the head that this machine signed itself, if it did.
-    private func heads(
-        expecting here: Set<NodeID>
-    ) async throws -> (newest: [HeadSurvey.Found], earlier: [HeadSurvey.Found], heard: Set<NodeID>) {
+    private func heads(expecting here: Set<NodeID>) async throws -> (newest: [HeadSurvey.Found], HeadSurvey) {
         let survey = HeadSurvey(context, wantsEarlier: withForgotten)
         try await survey.askStores(withSources: true)
         try await survey.askAll(expecting: here, others: context.settings.placement.discovery * 2)
@@ -149,7 +155,7 @@ package struct Recover: Sendable {
         {
             heads.append(HeadSurvey.Found(head: head, record: own, nodes: []))
         }
-        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey.earlier, Set(survey.kept.keys))
+        return (heads.sorted { HeadSurvey.rank($0) > HeadSurvey.rank($1) }, survey)
     }
 
     /// One store has no other holder beside it that could have an older list.

@@ -3,6 +3,8 @@ import QuloudCore
 /// What the sources that a recovery awaits say about their catalog heads, as far as they are within reach.
 package struct SourceAnswers: Sendable {
     package let heard: Set<NodeID>
+    /// The peers among them that have no head under this recovery phrase.
+    package let headless: Set<NodeID>
     /// One of them has a head that this history does not contain.
     package let hasNews: Bool
 
@@ -16,6 +18,7 @@ package struct SourceAnswers: Sendable {
             // Status reports the broker, and the peers stay awaited.
             try Task.checkCancellation()
         }
+        headless = context.headlessSources(survey.headless, among: Set(survey.kept.keys)).intersection(ids)
         heard = context.sources(among: Set(survey.kept.keys)).intersection(ids)
         let history = Set(try await context.catalog.history())
         hasNews = survey.found.contains { !history.contains($0.record.mark) }
@@ -35,6 +38,11 @@ extension OwnerContext {
     func sources(among answering: Set<NodeID>) -> Set<NodeID> {
         let hasPeer = answering.contains { $0 != ownNode && kind(of: $0).isPeer }
         return answering.union(hasPeer ? [RecoverySource.network.id] : [])
+    }
+
+    /// The ids of the sources that are peers and have no head. The network has one if any peer does.
+    func headlessSources(_ headless: Set<NodeID>, among answering: Set<NodeID>) -> Set<NodeID> {
+        sources(among: answering).subtracting(sources(among: answering.subtracting(headless))).subtracting(stores.ids)
     }
 
     /// The one gate against a fork after a recovery: a head signed now would be a rival of any newer one that an unheard

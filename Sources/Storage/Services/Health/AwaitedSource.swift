@@ -3,6 +3,8 @@ import QuloudOwner
 
 /// A place that had the lost machine's backups, and that the recovery has not heard from.
 package struct AwaitedSource: Codable, Sendable, Equatable {
+    package enum Phrase: String, Codable, Sendable, CaseIterable { case doubted, replaced }
+
     /// The id of the store or member; all zeros for the network.
     package var id: String
     /// What `quloud recover --without` calls it.
@@ -19,12 +21,23 @@ package struct AwaitedSource: Codable, Sendable, Equatable {
     package var network: FormerNetwork?
     /// Why it cannot be read, if it is within reach.
     package var problem: String?
+    /// "doubted" if it has no catalog head under this machine's recovery phrase; "replaced" if any source has shown that
+    /// there is a later phrase; nil otherwise.
+    package var phrase: Phrase?
 
     package init(_ source: RecoverySource, needsNetwork: Bool = false, problem: String? = nil) {
         (id, name, kind) = (source.id.description, source.name, source.kind)
         (self.needsNetwork, self.problem) = (needsNetwork, problem)
         place = source.site?.place
         if kind == .bucket { (endpoint, region) = (source.site?.endpoint, source.site?.region) }
+    }
+
+    package mutating func note(_ phrase: Phrase) {
+        self.phrase = phrase
+        switch phrase {
+        case .doubted: problem = "it has no snapshot list under this recovery phrase, which may have been replaced"
+        case .replaced: problem = "this recovery phrase has been replaced, and only the new one opens later backups"
+        }
     }
 }
 

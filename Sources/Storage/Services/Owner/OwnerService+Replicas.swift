@@ -34,9 +34,9 @@ extension OwnerService {
                 try await history.watching {
                     try await raiseRedundancy(isRoutine: isRoutine)
                     var result = try await Heal(context, tree: tree, turn: turn, observer: observer).run()
-                    if try await !context.unsearchedSources().isEmpty {
-                        result.stillBelow += result.unrecoverable.count
-                        result.unrecoverable = []
+                    if let unchecked = try await UnsearchedSources(context)?.unchecked(among: result.unrecoverable) {
+                        result.stillBelow += unchecked.count
+                        result.unrecoverable.removeAll(where: unchecked.contains)
                     }
                     // Where there is nothing to do nothing was compared, and what is known of the history stands.
                     if result.chunks == 0 { try await HistoryGuard(context).check() }
@@ -97,6 +97,7 @@ extension OwnerService {
 
     /// Nodes that may not log in any more: what they have counts no longer, and is placed elsewhere. Returns how many copies there were.
     package func giveUp(_ nodes: Set<NodeID>) async throws -> Int {
-        try await RollCall(context).expel(nodes)
+        try await giveUpSources { $0.kind == .member && nodes.contains($0.id) }
+        return try await RollCall(context).expel(nodes)
     }
 }

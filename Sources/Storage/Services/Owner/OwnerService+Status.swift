@@ -48,7 +48,7 @@ extension OwnerService {
         status.stores = try await storeStatuses()
         if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }
         status.awaitedSources = try await awaitedSources()
-        status.doubtLosses(unsearched: try await context.unsearchedSources())
+        status.doubtLosses(try await uncheckedData())
         status.witnessing = try await witnessing()
         status.fullHolders = try await fullHolders()
         status.logProblem = try await custodyProblem()

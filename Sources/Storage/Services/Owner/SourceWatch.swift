@@ -21,6 +21,8 @@ package final class SourceWatch: Sendable {
     package let restoreHold = Latest<RestoreHold?>(nil)
     /// Why the history of a source that has answered could not be taken.
     let problems = Latest<[NodeID: String]>([:])
+    /// The last count of unchecked chunks, and the catalog's totals at that time.
+    let unchecked = Latest<(basis: [Int], count: Int)?>(nil)
     let hearing = AsyncLock()
     /// Apart from `hearing`, so that a source can be given up while another is read.
     let saving = AsyncLock()

@@ -15,6 +15,7 @@ package struct ExportDisk: Sendable {
     package func filling<Value: Sendable>(
         from owner: OwnerContext, _ work: (OwnerContext) async throws -> Value
     ) async throws -> Value {
+        try await owner.note(exportDisk: holder.keys.id)
         var policy = owner.policy
         policy.exportDisk = (holder.keys.id, LocalChannel(to: AnswerQuestions(holder), over: queues))
         return try await work(owner.with(policy))

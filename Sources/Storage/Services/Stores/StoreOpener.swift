@@ -94,11 +94,14 @@ struct StoreOpener: Sendable {
     private func requireEarlier(_ owner: HeadKey, on medium: any StoreMedium, at site: StoreSite) async throws {
         guard let bytes = try await StoreHeads(on: medium).head(for: owner) else { return }
         let mark = HeadRecord(sequence: try CatalogHead.verified(bytes).sequence, bytes: bytes).mark
-        guard try await context.catalog.history().contains(mark) else {
-            throw Failure(
-                .wrongKey, "the store in \(site.place) was last used with a newer recovery phrase than this machine's",
-                hint: "recover from it with that phrase, into another --data-dir")
+        guard try await !context.catalog.history().contains(mark) else { return }
+        // The numbers of heads go on across a change of the phrase.
+        if let own = try await context.catalog.head(), mark.sequence > own.sequence {
+            try await context.noteReplacedPhrase()
         }
+        throw Failure(
+            .wrongKey, "the store in \(site.place) was last used with a newer recovery phrase than this machine's",
+            hint: "stop the node and run `quloud recover` with that phrase")
     }
 }
 
@@ -107,7 +110,7 @@ extension Failure {
         Failure(
             .wrongKey, "the store in \(site.place) belongs to another recovery phrase",
             hint: "it is another owner's, or the phrase was replaced; a store opens with the phrase that was current "
-                + "when it was last used")
+                + "when it was last used, and after a recovery from another source also with later ones")
     }
 
     package static func damagedKey(at site: StoreSite) -> Failure {

@@ -42,6 +42,11 @@ extension RecoverReport {
 
     /// What could not be found again; nil when all was.
     package var shortfall: Failure? {
+        if isPhraseReplaced == true {
+            return Failure(
+                .partly, "this recovery phrase has been replaced: only the backups from before that were recovered",
+                hint: "stop the node if it runs, and run `quloud recover` with the new phrase")
+        }
         if listLost {
             return Failure(
                 .partly,

@@ -2,6 +2,8 @@
 package enum ObservationKind: String, Sendable, CaseIterable {
     case source, drill, failure, unfinished, fileProgress, fullAudit, store, recovery, loss, check, rehearsal
     case savedFiles, rebundling
+    /// These two say nothing but their subject: the head key of a phrase, and the node id of a disk from `export`.
+    case replacedPhrase, exportDisk
 }
 
 /// Small records that stay on this machine. A recovery starts without any.

@@ -3,11 +3,17 @@ import QuloudCore
 /// When this catalog was last recovered, and which sources that recovery has heard from. It knows nothing of what the
 /// lost machine observed before.
 ///
-/// A source starts as awaited. It becomes heard once its catalog head is part of this history, or it has said that it
-/// has none. It becomes given up when the owner says so. Neither goes back to awaited, and while any source is awaited,
-/// the history does not change.
+/// A source starts as awaited. It becomes heard once its catalog head is part of this history, or it cannot have one.
+/// It becomes given up when the owner says so, or when it has left the network. Neither goes back to awaited, and while
+/// any source is awaited, the history does not change.
 package struct RecoveryRecord: Observation, Equatable {
-    package enum State: UInt8, Sendable { case awaited, heard, givenUp }
+    package enum State: UInt8, Sendable {
+        case awaited, heard, givenUp
+        /// A peer that has no head under this recovery phrase, and may have one under a later. It is still awaited.
+        case headless
+
+        var isAwaited: Bool { self == .awaited || self == .headless }
+    }
 
     package struct Entry: Sendable, Equatable {
         package let source: RecoverySource
@@ -24,22 +30,37 @@ package struct RecoveryRecord: Observation, Equatable {
 
     package func sources(_ state: State) -> [RecoverySource] { entries.filter { $0.state == state }.map(\.source) }
 
-    /// Takes the sources that the newest known history names. One that it no longer names was retired before that head.
-    package mutating func expect(_ sources: [RecoverySource]) {
+    package var awaited: [RecoverySource] { entries.filter(\.state.isAwaited).map(\.source) }
+
+    /// Takes the sources that the newest known history names. One that it no longer names was retired before that head,
+    /// but stays given up in case a later head names it again.
+    package mutating func expect(_ named: [RecoverySource]) {
         var seen: Set<NodeID> = []
-        entries = sources.filter { seen.insert($0.id).inserted }.map { source in
+        entries = (named + sources(.givenUp)).filter { seen.insert($0.id).inserted }.map { source in
             Entry(source: source, state: entries.first { $0.source.id == source.id }?.state ?? .awaited)
         }
     }
 
-    package mutating func hear(from ids: Set<NodeID>) {
-        for index in entries.indices where ids.contains(entries[index].source.id) { entries[index].state = .heard }
+    /// After a change of the recovery phrase, a holder soon drops the heads of the old one. So "no head" means "nothing
+    /// newer" only from a peer that has none of the chunks, and only once another peer has shown a head.
+    /// - Parameters:
+    ///   - headless: those of `ids` that are peers without a head.
+    ///   - holding: the peers that have chunks.
+    package mutating func hear(from ids: Set<NodeID>, headless: Set<NodeID> = [], holding: Set<NodeID> = []) {
+        let withHead = ids.subtracting(headless)
+        set(.heard) { withHead.contains($0.source.id) }
+        set(.headless) { headless.contains($0.source.id) && $0.state == .awaited }
+        guard withHead.contains(RecoverySource.network.id) || sources(.heard).contains(where: { !$0.kind.isStore })
+        else { return }
+        set(.heard) { $0.state == .headless && !holding.contains($0.source.id) }
     }
 
     package mutating func giveUp(_ ids: Set<NodeID>) {
-        for index in entries.indices where ids.contains(entries[index].source.id) && entries[index].state == .awaited {
-            entries[index].state = .givenUp
-        }
+        set(.givenUp) { ids.contains($0.source.id) && $0.state.isAwaited }
+    }
+
+    private mutating func set(_ state: State, where isMeant: (Entry) -> Bool) {
+        for index in entries.indices where isMeant(entries[index]) { entries[index].state = state }
     }
 
     package init(from reader: inout WireReader) throws(WireError) {
@@ -73,7 +94,12 @@ extension ObservationCatalog {
     }
 
     package func awaitedSources() async throws(CatalogError) -> [RecoverySource] {
-        try await recovery()?.sources(.awaited) ?? []
+        try await recovery()?.awaited ?? []
+    }
+
+    /// Whether a store or a holder has shown that the recovery phrase with this key was replaced by a later one.
+    package func isReplaced(_ phrase: HeadKey) async throws(CatalogError) -> Bool {
+        try await observations(.replacedPhrase)[phrase.description] != nil
     }
 }
 
@@ -83,12 +109,4 @@ extension OwnerContext {
     }
 
     package func lastRecovery() async throws(CatalogError) -> Timestamp? { try await catalog.recovery()?.at }
-
-    /// The sources that may have the chunks which no other has: the awaited ones, and stores that were given up but are
-    /// still configured and have not been seen. While there are any, such chunks are unchecked, and not lost.
-    package func unsearchedSources() async throws(CatalogError) -> [RecoverySource] {
-        guard let record = try await catalog.recovery() else { return [] }
-        let unseen = Set(stores.all.filter { $0.record.seenAt == nil }.map(\.id))
-        return record.sources(.awaited) + record.sources(.givenUp).filter { unseen.contains($0.id) }
-    }
 }

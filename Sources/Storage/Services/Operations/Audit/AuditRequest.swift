@@ -55,9 +55,7 @@ package struct AuditRequest: Operation {
             report.detection = AuditSchedule.detection(sample: sample, lostFraction: 0.01, holders: holders)
         }
         if result.challenged == 0, self.node == nil, chunk == nil {
-            let isSearched = try await owner.context.unsearchedSources().isEmpty
-            report.chunksWithoutReplica =
-                isSearched ? try await owner.context.catalog.summary().chunksWithoutReplica : 0
+            report.chunksWithoutReplica = try await owner.lostChunkCount()
         }
         for holder in try await owner.context.catalog.summary().byNode where holder.isIncompatible {
             guard let row = report.silent.firstIndex(where: { $0.node == holder.node.id.description }) else { continue }

@@ -27,6 +27,7 @@ package struct PhraseCheckRequest: Operation {
                 hint: "it is an earlier phrase, or another node's; run `quloud key show` and write down the current one"
             )
         }
+        try await context.requireCurrentPhrase()
         let now = context.time.now
         var record = RehearsalRecord()
         record.pass = .init(at: now, form: .full, owner: context.keys.headKey)

@@ -20,7 +20,7 @@ package struct GiveUpSourcesRequest: Operation {
         var meant: Set<NodeID> = []
         for name in sources {
             let ids = Set((known + stores).filter { $0.isCalled(name) }.map(\.id)).intersection(known.map(\.id))
-            guard !ids.isEmpty else { throw Self.unknown(name, awaited: record?.sources(.awaited) ?? []) }
+            guard !ids.isEmpty else { throw Self.unknown(name, awaited: record?.awaited ?? []) }
             meant.formUnion(ids)
         }
         let givenUp = try await owner.giveUpSources { [meant] in meant.contains($0.id) }

@@ -4,6 +4,12 @@ extension RecoverReport {
         awaited = awaited?.reached(through: network)
     }
 
+    /// A member has shown it after this report was made.
+    package mutating func noteReplacedPhrase() {
+        isPhraseReplaced = true
+        for index in (awaited ?? []).indices { awaited?[index].note(.replaced) }
+    }
+
     /// This machine has joined the network since.
     package mutating func noteJoining() {
         note(nil)
