@@ -51,6 +51,27 @@ extension SystemTests {
             }
         }
 
+        /// `restore --delete` removes what this does not know.
+        @Test(arguments: [2, 3, 6, 7]) func aSavedFolderKnowsEveryNameWhateverItsPageSize(pageSize: Int) async throws {
+            try await World.with(holders: 3) { world, _ in
+                let owner = try world.owner()
+                for name in ["B", "a", "c/inner", "c.db", "e", "g"] { owner.tree.write("/home/\(name)", [1]) }
+                let snapshot = try await owner.backup().snapshot
+                var saved = try await SavedFolder(
+                    try path("home"), isSaved: true, in: snapshot, of: SnapshotBrowser(owner.context),
+                    pageSize: pageSize)
+                var kinds: [SnapshotEntry.Kind?] = []
+                for name in ["A", "B", "c", "c.db", "d", "g", "inner", "a", "e"] {
+                    kinds.append(try await saved.kind(of: Array(name.utf8)))
+                }
+                #expect(kinds == [nil, .file, .directory, .file, nil, .file, nil, .file, .file])
+                #expect(try await saved.names(like: Array("b".utf8)) == [Array("B".utf8)])
+                #expect(try await saved.names(like: Array("G".utf8)) == [Array("g".utf8)])
+                #expect(try await saved.names(like: Array("d".utf8)).isEmpty)
+                #expect(saved.first.map(\.path) == [try path("home/B"), try path("home/a")])
+            }
+        }
+
         @Test func orphanLinksAreHeldInLimitedNumbersAndEachComesOnce() throws {
             let links = try (0..<100).map { (name: try path("b/\($0)"), original: try path("a/\($0 * 7 % 50)")) }
             var passes: [[TreePath: [TreePath]]] = []

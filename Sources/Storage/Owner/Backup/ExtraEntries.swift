@@ -32,6 +32,9 @@ package struct ExtraEntries: Sendable {
     private let mounts: Set<SystemPath>
     private let isSelected: @Sendable (TreePath, _ isFolder: Bool) -> Bool
 
+    /// Entries of a folder that are looked at together.
+    private static let pageSize = 2000
+
     /// What the snapshot has under the name of a folder in the target.
     private enum Counterpart {
         case folder
@@ -84,35 +87,52 @@ package struct ExtraEntries: Sendable {
         let place = target.appending(folder)
         let listed = try await tree.names(in: place)
         if let failure = listed.failure { throw failure }
-        var wanted = await today.kept(listed.names, in: place, of: tree)
-        if let recorded { wanted.formIntersection(await recorded.kept(listed.names, in: place, of: tree)) }
-        wanted.subtract(await own.names(among: listed.names, in: place, of: tree))
-        let saved = counterpart == .folder ? try await browser.entries(of: folder, in: snapshot) : []
-        let kinds = Dictionary(saved.map { (Array($0.path.name), $0.kind) }, uniquingKeysWith: { $1 })
-        // Some file systems show a restored name in other letters.
-        let similar = Set(saved.map { NameFolding.caseless($0.path.name) })
+        let ownNames = await own.names(among: listed.names, in: place, of: tree)
+        let tag = listed.names.filter { $0.bytes == LeftOut.tag }
+        var saved = try await SavedFolder(folder, isSaved: counterpart == .folder, in: snapshot, of: browser)
         let before = counts.spared
-        for case .success(let found) in try await tree.entries(listed.names.map(\.bytes), in: place) {
+        for start in stride(from: 0, to: listed.names.count, by: Self.pageSize) {
+            let page = Array(listed.names.dropFirst(start).prefix(Self.pageSize))
+            var wanted = await today.kept(page + tag, in: place, of: tree)
+            if let recorded { wanted.formIntersection(await recorded.kept(page + tag, in: place, of: tree)) }
+            wanted.subtract(ownNames)
+            let entries = try await tree.entries(page.map(\.bytes), in: place)
+            try await visit(entries, in: (folder, entry, counterpart), &saved, wanted: wanted, &counts, take)
+        }
+        return counts.spared == before
+    }
+
+    /// Some of a folder's entries.
+    /// - Parameter wanted: the names that a backup would not leave out.
+    private func visit(
+        _ entries: [Result<SourceEntry, TreeError>], in parent: (TreePath, SourceEntry, Counterpart),
+        _ saved: inout SavedFolder, wanted: Set<[UInt8]>, _ counts: inout Counts,
+        _ take: (TreePath, SourceEntry) async throws -> Void
+    ) async throws {
+        let (folder, entry, counterpart) = parent
+        for case .success(let found) in entries {
             guard let path = folder.appending(found.name) else { continue }
             let isFolder = found.kind == .directory
             let isForeign =
                 own.contains(found)
                 || isFolder && (found.stamp.device != entry.stamp.device || mounts.contains(target.appending(path)))
-            if let kind = kinds[found.name] {
+            if let kind = try await saved.kind(of: found.name) {
                 if isFolder, !isForeign, kind == .directory || scope != .unsaved && isSelected(path, false) {
                     _ = try await visit(path, found, saved: kind == .directory ? .folder : .file, &counts, take)
                 }
                 continue
             }
             if RestoreLeftover.isAside(found) || scope == .inTheWay && counterpart == .folder { continue }
-            let isAlias =
-                similar.contains(NameFolding.caseless(found.name[...]))
-                ? await isAlias(found, of: saved, in: place) : false
-            if isAlias { continue }
+            if await isAlias(found, of: try await saved.names(like: found.name), in: target.appending(folder)) {
+                continue
+            }
             // A backup saves a database without the files that SQLite keeps beside it.
-            let isCompanion = DatabaseCompanions.database(of: found.name).map { kinds[$0] == .file } ?? false
+            var isCompanion = false
+            if let name = DatabaseCompanions.database(of: found.name) {
+                isCompanion = try await saved.kind(of: name) == .file
+            }
             if isForeign || isCompanion || !wanted.contains(found.name)
-                || isSpared(found, at: path, among: saved, counterpart)
+                || isSpared(found, at: path, among: saved.first, counterpart)
             {
                 counts.spared += 1
                 continue
@@ -127,12 +147,12 @@ package struct ExtraEntries: Sendable {
             counts.extra += 1
             try await take(path, found)
         }
-        return counts.spared == before
     }
 
-    private func isAlias(_ found: SourceEntry, of saved: [SnapshotEntry], in place: SystemPath) async -> Bool {
-        for other in saved where NameFolding.caseless(other.path.name) == NameFolding.caseless(found.name[...]) {
-            if (try? await tree.entry(at: TreeWalk.join(place, Array(other.path.name))))?.stamp == found.stamp {
+    /// Some file systems show a restored name in other letters.
+    private func isAlias(_ found: SourceEntry, of similar: [[UInt8]], in place: SystemPath) async -> Bool {
+        for other in similar {
+            if (try? await tree.entry(at: TreeWalk.join(place, other)))?.stamp == found.stamp {
                 return true
             }
         }
