@@ -9,7 +9,12 @@ struct ProvedClaim<Key> {
     let key: Key
 }
 
+extension ProvedClaim: Sendable where Key: Sendable {}
+
 extension HolderContext {
+    /// False for an own store. Only its own process can send it requests, so their proofs would show nothing.
+    var checksProofs: Bool { localOwner == nil }
+
     /// For each chunk of a request the holding whose key the proof fits, if there is one. Fitting proofs use up the
     /// request's nonce.
     /// - Parameter fittingKey: nil unless the proof at this index fits a key of these terms.

@@ -22,10 +22,15 @@ struct ProveStorage: Sendable {
         var sums = request.wantsSums ? ProofSums() : nil
         let held = claims.enumerated().compactMap { position, claim in claim.map { (position, $0) } }
         var read: [BlobPlace] = []
-        for (position, claim) in held.sorted(by: { $0.1.holding.place < $1.1.holding.place }) {
-            let isLate = context.time.uptime - start > Self.readingMax
-            answers[position] = isLate ? .busy : await prove(claim, request, &sums)
+        var waiting = held.sorted { $0.1.holding.place < $1.1.holding.place }[...]
+        var bytes = await self.read(waiting.first?.1, since: start)
+        while let (position, claim) = waiting.popFirst() {
+            // The disk works while the processor does. Only one read at a time keeps them in the disk's order.
+            let following = waiting.first?.1
+            async let next = self.read(following, since: start)
+            answers[position] = prove(claim, from: bytes, request, &sums)
             if answers[position] != .busy { read.append(claim.holding.place) }
+            bytes = await next
         }
         // Without the note, the scrub reads them once more.
         try? await context.proofReads.note(read, in: context.index, at: context.time.now)
@@ -44,8 +49,15 @@ struct ProveStorage: Sendable {
         }
     }
 
-    private func prove(_ claim: Claim, _ request: ProofRequest, _ sums: inout ProofSums?) async -> ProofAnswer {
-        switch await context.readToProve(claim.holding, claim.terms) {
+    private func read(_ claim: Claim?, since start: Duration) async -> HeldBytes {
+        guard let claim, context.time.uptime - start <= Self.readingMax else { return .unreadable }
+        return await context.readToProve(claim.holding, claim.terms)
+    }
+
+    private func prove(
+        _ claim: Claim, from bytes: HeldBytes, _ request: ProofRequest, _ sums: inout ProofSums?
+    ) -> ProofAnswer {
+        switch bytes {
         case .damaged: return .damaged
         case .missing: return .missing
         case .unreadable: return .busy
