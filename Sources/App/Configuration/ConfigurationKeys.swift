@@ -218,7 +218,12 @@ extension ConfigurationKey {
         ),
         .bytes(
             "owner", "memory_max", \.owner.memoryMax, in: 8 << 20...64 << 30,
-            "The maximum amount of data in flight during a backup or restore: 8 MiB to 64 GiB."),
+            """
+            The maximum amount of data in flight during a backup or restore: 8 MiB to 64 GiB. At the default value, a \
+            backup with `pieces` over fast direct links may use up to four times as much. Any other value is a fixed \
+            limit.
+            """
+        ),
         .duration(
             "owner", "checkpoint_interval", \.owner.checkpointInterval, in: .seconds(1)...(.seconds(86_400)),
             "How often a long backup saves its place and makes a partial snapshot: 1s to 1d."),

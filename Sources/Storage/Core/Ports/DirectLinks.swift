@@ -6,6 +6,8 @@ package protocol DirectLinks: HolderChannel {
     var interruptions: Int { get }
     /// Whether a request could reach some holder without the broker. May take some seconds to find out.
     func reachesAnyHolder() async -> Bool
+    /// Whether chunks for this holder bypass the broker.
+    func isLinked(_ node: NodeID) -> Bool
     /// Whether the node is linked over the LAN, where rate limits do not apply.
     func isLocal(_ node: NodeID) -> Bool
     /// Whether a holder on the LAN has fallen silent on its link, and has not been heard from since.

@@ -64,6 +64,8 @@ extension LinkChannel: DirectLinks {
     package var isUploading: Bool { offers.isUploading }
     package var interruptions: Int { offers.interruptions }
 
+    package func isLinked(_ node: NodeID) -> Bool { links.holderSession(node) != nil }
+
     /// A broker that meters the relay runs on this machine, so the way to it is local too.
     package func isLocal(_ node: NodeID) -> Bool {
         links.holderSession(node)?.isLocal ?? (links.settings.relayLimits() != nil)

@@ -17,7 +17,8 @@ package struct OwnerSettings: Sendable {
     package var manifestSizes = ChunkSizes.manifest
     package var compressionLevel = 3
     /// Bytes of plaintext and sealed chunks in memory at once.
-    package var memoryMax = 44 << 20
+    package var memoryMax = Self.defaultMemory
+    private static let defaultMemory = 44 << 20
     /// How often a long backup saves its place and makes a partial snapshot.
     package var checkpointInterval: Duration = .seconds(540)
     package var oneFileSystem = false
@@ -84,6 +85,13 @@ package struct OwnerSettings: Sendable {
     package var spare: Int { pieces?.spare ?? quorum - 1 }
     /// The most nodes that a chunk is on.
     package var places: Int { max(copies, pieces?.total ?? 0) }
+
+    /// How many times its usual memory an upload may use. Each holder of a piece gets only its share of an instalment,
+    /// and flushes for that. A limit that the operator chose never grows, nor does what the broker has to keep.
+    func memoryGrowth(overLinks: Bool) -> Int {
+        guard overLinks, memoryMax == Self.defaultMemory, let pieces else { return 1 }
+        return min(pieces.total / 2, 4)
+    }
 
     var forClient: DestinationClient.Settings {
         DestinationClient.Settings(

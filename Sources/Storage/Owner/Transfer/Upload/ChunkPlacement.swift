@@ -110,6 +110,11 @@ package struct ChunkPlacement: Sendable {
         return .direct(chosen)
     }
 
+    /// True if `tick` would only wait, whatever the candidates are. Ranking them for every chunk under way is costly.
+    func isPatient(now: Duration, quietSince: Duration) -> Bool {
+        refused.isEmpty && now - quietSince < min(policy.askOthersAfter, policy.giveUpAfter)
+    }
+
     /// - Parameters:
     ///   - candidates: as for `begin`.
     ///   - quietSince: when the last receipt for any chunk of the run came; while others get theirs, this one waits.

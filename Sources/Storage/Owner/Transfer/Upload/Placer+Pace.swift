@@ -26,7 +26,8 @@ extension Placer {
         guard !flight.placement.holders.isEmpty else { return pace.forget(flight.passage) }
         // The wait for a holder that never answered says nothing about the line.
         pace.end(flight.passage, now: flight.placement.lastReceipt)
-        let width = pace.uploadWindow(within: memoryMax)
+        let growth = target.settings.memoryGrowth(overLinks: isLinked)
+        let width = pace.uploadWindow(within: growth * memoryMax)
         guard pace.speed != nil, !hasFailed else { return }
         gate.resize(to: width)
         packer.memoryMax = width / LinkPace.instalmentsUnderWay

@@ -54,6 +54,7 @@ extension Placer {
         let begun = orders.compactMap { flights[$0.chunk.id] }
         lastAsked = begun.reduce(into: []) { $0.formUnion($1.placement.asked) }
         try await perform(steps)
+        isLinked = lastAsked.allSatisfy { target.links?.isLinked($0) == true }
         for flight in begun {
             flight.placement.ticketsSent(now: context.time.uptime)
             flight.isPublished = true

@@ -15,6 +15,7 @@ extension Placer {
         var outstanding = outstanding()
         var steps: [(ChunkID, ChunkPlacement.Step)] = []
         for (id, flight) in flights where flight.isPublished {
+            guard !flight.placement.isPatient(now: now, quietSince: quiet.since) else { continue }
             let step = flight.placement.tick(
                 now: now, candidates: usable(candidates, for: flight.order, outstanding: outstanding),
                 quietSince: quiet.since, allowance: allowance(flight))

@@ -63,6 +63,8 @@ actor Placer {
     var reception: Reception
     /// The holders of the last instalment.
     var lastAsked: Set<NodeID> = []
+    /// All of them fetch their chunks over links.
+    var isLinked = false
     var flights: [ChunkID: Flight] = [:]
     /// Chunks whose pieces are being placed, or were left with too few of them.
     var families: [ChunkID: PieceFamily] = [:]
