@@ -74,6 +74,22 @@ import Testing
         try await spinning.value
     }
 
+    /// Bytes from a download or from joined pieces may be wrong, and only a hash keeps them out of the store.
+    @Test(arguments: [false, true]) func aChunkIsHashedUnlessItJustWas(isHashed: Bool) async throws {
+        let (holder, owner, mailbox) = (NodeID.numbered(1), NodeID.numbered(2), MailboxID.numbered(3))
+        let queues = LocalQueues(member: owner, time: TestTime.virtual)
+        let channel = LocalChannel(
+            to: holder, over: queues, isBucket: false, answer: { _ in nil }, lastProgress: { .zero }, obstacle: { nil })
+        let bytes = testBytes(5000)
+        let (right, wrong) = (SealedChunk.id(of: bytes), ChunkID.numbered(4))
+        let chunks = [right, wrong].map { Offer.Chunk($0, sealed: bytes, isHashed: isHashed) }
+        channel.open(mailbox, limits: [])
+        let ticket = Ticket(address: .node(holder), chunk: right, request: [1])
+        _ = try await channel.offer([Offer(ticket, chunks: chunks)], in: mailbox)
+        let verdicts = chunks.map { queues.fetchChecked($0.id, from: Postbox(owner, mailbox)) { $1 } }
+        #expect(verdicts == [true, isHashed])
+    }
+
     @Test func aCancelledRequestReturnsAtOnce() async throws {
         let bench = Bench()
         let asking = Task { await bench.ask() }

@@ -145,7 +145,7 @@ package protocol HolderFabric: Sendable {
     ) async throws(FabricError)
 }
 
-/// A holder's fabric that hashes chunks to choose among their sources, which saves the holder a second hash.
+/// A holder's fabric whose chunks may have been hashed in this process already, which saves the holder a second hash.
 package protocol CheckingFabric: HolderFabric {
     /// As `fetch`, and tells `body` whether the bytes have the chunk's id.
     func fetchChecked<Value: Sendable>(

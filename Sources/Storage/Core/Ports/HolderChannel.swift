@@ -50,12 +50,17 @@ package struct Offer: Sendable {
         package let earlier: [NodeID]
         /// Nobody could use it, so what the broker has under its id may be something else.
         package let isDoubtful: Bool
+        /// This process has just computed the id from these bytes, so a holder in it need not do so again.
+        package let isHashed: Bool
 
-        package init(_ id: ChunkID, sealed: [UInt8], earlier: [NodeID] = [], isDoubtful: Bool = false) {
+        package init(
+            _ id: ChunkID, sealed: [UInt8], earlier: [NodeID] = [], isDoubtful: Bool = false, isHashed: Bool = false
+        ) {
             self.id = id
             self.sealed = sealed
             self.earlier = earlier
             self.isDoubtful = isDoubtful
+            self.isHashed = isHashed
         }
     }
 

@@ -96,7 +96,7 @@ package struct AnswerQuestions: Sendable {
     private func retrieve(_ question: Question) async throws -> [UInt8]? {
         let (request, proofs) = try parse(question, .retrieveRequest)
         let mayLackRows = context.mayLackRows
-        let found = try await claims(request, proofs, by: \.retrievalKey).first ?? nil
+        let found = try await claimToRetrieve(request, proofs)
         if found == nil, mayLackRows { return outcome([.busy], to: question) }
         guard let claim = found, !claim.holding.isOver(at: context.time.now) else {
             context.counters.update { $0.dropped["refused", default: 0] += 1 }
@@ -111,6 +111,20 @@ package struct AnswerQuestions: Sendable {
         case .missing: return outcome([.missing], to: question)
         case .unreadable: return outcome([.busy], to: question)
         }
+    }
+
+    /// An own store needs the proof only to choose among several holdings of the chunk.
+    private func claimToRetrieve(
+        _ request: OwnershipRequest, _ proofs: OwnershipRequest.OwnershipProofs
+    ) async throws -> ProvedClaim<Point>? {
+        if !context.checksProofs {
+            let holdings = try await context.index.holdings(of: request.chunks).values.joined()
+            guard let holding = holdings.first else { return nil }
+            if holdings.count == 1, let terms = context.terms(of: holding) {
+                return ProvedClaim(holding: holding, terms: terms, key: terms.retrievalKey)
+            }
+        }
+        return try await claims(request, proofs, by: \.retrievalKey).first ?? nil
     }
 
     private func locate(_ question: Question) async throws -> [UInt8]? {

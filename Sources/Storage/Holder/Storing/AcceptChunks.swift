@@ -77,7 +77,8 @@ package struct AcceptChunks: Sendable {
         for delivery in deliveries {
             do {
                 guard let member = delivery.sender else { throw MessageError.badSignature }
-                let requests = try Instalment(delivered: delivery.payload).requests.map(StoreRequest.verified)
+                let parse = context.checksProofs ? StoreRequest.verified : StoreRequest.unverified
+                let requests = try Instalment(delivered: delivery.payload).requests.map(parse)
                 // A key that nothing can be sealed to is no mailbox. Found out once: it costs as much as the signature.
                 for mailbox in Set(requests.map(\.mailbox)).subtracting(mailboxes) {
                     do { _ = try ReceiptEnvelope.seal([], to: mailbox) } catch { throw MessageError.malformed }
@@ -165,7 +166,8 @@ package struct AcceptChunks: Sendable {
         let request = candidate.request
         let terms = try? held.map { try HoldingTerms.open($0.sealedTerms[...], by: context.keys, key: $0.key) }
         var groupTaken = false
-        if let tag = context.keys.groupTag(request.group) {
+        // It matters only in a lane, and would cost a query for every piece.
+        if request.node == nil, let tag = context.keys.groupTag(request.group) {
             groupTaken = try await context.index.hasGroup(tag, otherThan: request.chunk)
         }
         var facts = TicketRule.Facts(

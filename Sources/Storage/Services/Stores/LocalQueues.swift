@@ -4,10 +4,10 @@ import Synchronization
 
 /// What waits in memory between an owner and a holder in the same process: sealed chunks, tickets and receipts. The
 /// uploader's memory limit bounds all three.
-package final class LocalQueues: HolderFabric, LocalOwner {
+package final class LocalQueues: CheckingFabric, LocalOwner {
     private struct Mailbox {
         let limits: [RateLimit]
-        var chunks: [ChunkID: [UInt8]] = [:]
+        var chunks: [ChunkID: Offer.Chunk] = [:]
         let receipts = WorkQueue<Delivery>()
         var failure: FabricError?
     }
@@ -33,7 +33,7 @@ package final class LocalQueues: HolderFabric, LocalOwner {
         }
         for limit in limits { try await limit.pass(size) }
         mailboxes.withLock { all in
-            for chunk in offer.chunks { all[mailbox]?.chunks[chunk.id] = chunk.sealed }
+            for chunk in offer.chunks { all[mailbox]?.chunks[chunk.id] = chunk }
         }
         let ticket = offer.ticket
         requests.put(Delivery(payload: ticket.request, attempt: 1, sender: member, token: ticket.chunk.description))
@@ -92,8 +92,14 @@ package final class LocalQueues: HolderFabric, LocalOwner {
     package func fetch<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer) -> Value
     ) -> Value? {
-        let sealed = mailboxes.withLock { $0[postbox.mailbox]?.chunks[chunk] }
-        return sealed?.withUnsafeBytes(body)
+        mailboxes.withLock { $0[postbox.mailbox]?.chunks[chunk] }?.sealed.withUnsafeBytes(body)
+    }
+
+    package func fetchChecked<Value: Sendable>(
+        _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
+    ) -> Value? {
+        guard let offered = mailboxes.withLock({ $0[postbox.mailbox]?.chunks[chunk] }) else { return nil }
+        return offered.sealed.withUnsafeBytes { body($0, offered.isHashed || SealedChunk.id(of: $0) == chunk) }
     }
 
     package func send(_ receipts: [UInt8], to postbox: Postbox) {

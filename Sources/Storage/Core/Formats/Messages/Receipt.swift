@@ -125,8 +125,9 @@ package enum ReceiptEnvelope {
     }
 
     /// The receipts whose signatures hold. Receipts with wrong signatures are left out, and counted.
+    /// - Parameter isOwn: the envelope never left this process, so its signatures are not checked.
     package static func open(
-        _ sealed: [UInt8], with keys: SealedBox.KeyPair
+        _ sealed: [UInt8], with keys: SealedBox.KeyPair, isOwn: Bool = false
     ) throws(MessageError) -> (genuine: [SignedReceipt], forged: Int) {
         do {
             guard sealed.count <= Limits.messageSizeMax else { throw MessageError.oversized }
@@ -137,7 +138,7 @@ package enum ReceiptEnvelope {
             for _ in 0..<count {
                 let receipt = try Receipt(from: &reader)
                 let signed = SignedReceipt(receipt: receipt, signature: try reader.raw(64))
-                if signed.isGenuine { genuine.append(signed) }
+                if isOwn || signed.isGenuine { genuine.append(signed) }
             }
             try reader.finish()
             return (genuine, count - genuine.count)

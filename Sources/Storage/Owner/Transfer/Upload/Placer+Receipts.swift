@@ -29,7 +29,7 @@ extension Placer {
         var done: [ChunkID] = []
         var others: [[UInt8]] = []
         for delivery in deliveries {
-            guard let opened = try? ReceiptEnvelope.open(delivery, with: mailbox.keys) else {
+            guard let opened = try? ReceiptEnvelope.open(delivery, with: mailbox.keys, isOwn: !target.isPeers) else {
                 others.append(delivery)
                 continue
             }

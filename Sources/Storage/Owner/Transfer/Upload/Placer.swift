@@ -14,6 +14,8 @@ actor Placer {
         let excluded: Set<NodeID>
         /// As in `StoreRequest`.
         var group = StoreRequest.noGroup
+        /// As in `Offer.Chunk`.
+        var isHashed = false
     }
 
     /// A class: all flights are looked at for each new one, and to copy them would cost more than a small chunk does.
@@ -279,5 +281,11 @@ extension Placer.Order {
         var whole = chunk
         (whole.quorum, whole.pieces) = (copies, nil)
         self.init(sealed: sealed, chunk: whole, news: news, wanted: copies, excluded: [])
+    }
+
+    /// The same for a chunk that was sealed a moment ago.
+    init(whole chunk: CatalogChunk, fresh sealed: SealedChunk, news: PreparedChunk, copies: Int = 1) {
+        self.init(whole: chunk, sealed.bytes, news: news, copies: copies)
+        isHashed = sealed.id == chunk.id
     }
 }

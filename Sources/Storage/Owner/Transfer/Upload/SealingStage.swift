@@ -156,7 +156,7 @@ package final class SealingStage: Sendable {
             if job.purpose == .metadata { try await context.catalog.keepSealed(sealed.bytes, of: sealed.id) }
             return (sealed.ref, nil)
         }
-        let (isNew, list) = try await place(chunk, sealed.bytes, job.source)
+        let (isNew, list) = try await place(chunk, sealed, job.source)
         if isNew {
             progress.update {
                 $0.newChunks += 1
@@ -170,20 +170,20 @@ package final class SealingStage: Sendable {
 
     /// `isNew` is false when it is being placed already.
     private func place(
-        _ chunk: CatalogChunk, _ sealed: [UInt8], _ source: [SourcePart]
+        _ chunk: CatalogChunk, _ sealed: SealedChunk, _ source: [SourcePart]
     ) async throws -> (isNew: Bool, pieces: PieceList?) {
         let content = chunk.purpose == .data ? chunk.plainSize : 0
         let whole = PreparedChunk(chunk: chunk, source: source)
         guard let missing = try await MissingPieces(chunk, in: context.catalog) else {
             let copies = chunk.quorum - run.replicasInStores
-            let peers = copies > 0 ? [Placer.Order(whole: chunk, sealed, news: whole, copies: copies)] : nil
-            let stores = Placer.Order(whole: chunk, sealed, news: whole)
+            let peers = copies > 0 ? [Placer.Order(whole: chunk, fresh: sealed, news: whole, copies: copies)] : nil
+            let stores = Placer.Order(whole: chunk, fresh: sealed, news: whole)
             return (try await run.upload(chunk.id, content: content, stores: stores, peers: peers), nil)
         }
         let (orders, pieces) = missing.orders(
-            from: sealed, proofs: try await context.vaults.ownership(of: chunk.epoch).proofs, source: source,
+            from: sealed.bytes, proofs: try await context.vaults.ownership(of: chunk.epoch).proofs, source: source,
             excluded: Set(missing.replicas.filter(\.state.counts).map(\.node)))
-        let stores = Placer.Order(whole: chunk, sealed, news: orders.first?.news ?? whole)
+        let stores = Placer.Order(whole: chunk, fresh: sealed, news: orders.first?.news ?? whole)
         let isNew = try await run.upload(chunk.id, content: content, stores: stores, peers: orders, family: missing)
         return (isNew, pieces)
     }

@@ -68,7 +68,9 @@ struct TicketWriter: Sendable {
         let order = call.order
         // The nodes that a piece must avoid hold other pieces.
         let earlier = order.group == StoreRequest.noGroup ? order.excluded.sorted().prefix(Limits.excludedMax) : []
-        return Offer.Chunk(order.chunk.id, sealed: order.sealed, earlier: Array(earlier), isDoubtful: call.isDoubtful)
+        return Offer.Chunk(
+            order.chunk.id, sealed: order.sealed, earlier: Array(earlier), isDoubtful: call.isDoubtful,
+            isHashed: order.isHashed)
     }
 
     private func request(_ call: Call) -> StoreRequest {
