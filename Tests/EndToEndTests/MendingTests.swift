@@ -57,7 +57,7 @@ import Testing
             try move("usb", to: "usb-away")
             try secret("token", "second")
             try await node.must("sets", "add", "photos", folder.path + "/photos")
-            try await node.must("sets", "add", "shop", folder.path + "/photos", "--before", "true")
+            try await node.must("sets", "add", "shop", folder.path + "/photos", "-o", "before=true")
             try await backUp()
             try move("usb-away", to: "usb")
             try move("late", to: "late-away")
@@ -144,9 +144,11 @@ import Testing
         let address = "127.0.0.1:\(try NATSServerProcess.freePort())"
         let site = try await Site("--listen", address, "--quorum", "1")
         try await site.node.must("config", "set", "page.listen", "127.0.0.1:0")
+        // A set that has had no backup gets one as soon as the node starts.
+        try await site.backUp()
         try await site.node.start()
-        try site.folder.write("papers/news", "old")
         try await site.node.must("backup", "papers")
+        #expect(try await site.node.status().owner?.isAlone == true)
         let holder = Node(
             "holder", in: site.folder, Broker.everywhere.merging(["QULOUD_PAGE_LISTEN": "127.0.0.1:0"]) { $1 })
         try await holder.make("--broker", "nats://\(address)", "--no-owner")

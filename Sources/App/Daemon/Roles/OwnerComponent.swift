@@ -135,7 +135,7 @@ struct OwnerComponent: Component {
     /// A broker without a list of members does not say who has joined, so a node that is alone on it has to ask.
     private func lookForHolders(_ role: OwnerRole) async {
         let context = role.service.context
-        guard context.settings.isAlone, applied.value.runsUnlistedBroker else { return }
+        guard context.settings.isAlone, applied.value.runsUnlistedBroker, network.facts?.isAway == false else { return }
         var settings = context.settings
         settings.isAlone = false
         do {
