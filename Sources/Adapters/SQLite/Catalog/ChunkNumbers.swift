@@ -19,24 +19,30 @@ struct ChunkNumbers {
             ifnull((SELECT number + length(ids) / 32 - 1 FROM pieces ORDER BY number DESC LIMIT 1), 0))
         """
 
-    /// An expression for the id that has the number `i.number`; empty or NULL if there is none.
-    private static let id = """
-        ifnull((SELECT id FROM chunks WHERE number = i.number),
-            (SELECT substr(ids, (i.number - number) * 32 + 1, 32) FROM pieces
-                WHERE number <= i.number ORDER BY number DESC LIMIT 1))
+    private static let pieceIDByNumber = pieceID(numbered: "?1")
+    private static let numberByID = """
+        SELECT number FROM chunk_ids i WHERE prefix = substr(?1, 1, 5)
+            AND ?1 = ifnull((SELECT id FROM chunks WHERE number = i.number), (\(pieceID(numbered: "i.number"))))
         """
+
+    /// A query that gives nothing, or an empty blob, if the number is no piece's.
+    private static func pieceID(numbered number: String) -> String {
+        """
+        SELECT substr(ids, (\(number) - number) * 32 + 1, 32) FROM pieces
+        WHERE number <= \(number) ORDER BY number DESC LIMIT 1
+        """
+    }
 
     /// - Parameter ids: all that will be asked for.
     init(of ids: some Sequence<ChunkID>, in database: Database) { (wanted, self.database) = (Set(ids), database) }
 
     static func number(of id: ChunkID, in database: Database) throws(DatabaseError) -> Int64? {
-        try database.first(
-            "SELECT number FROM chunk_ids i WHERE prefix = substr(?1, 1, 5) AND \(Self.id) = ?1", .id(id)
-        ) { $0.integer(0) }
+        try database.first(numberByID, .id(id)) { $0.integer(0) }
     }
 
     static func id(of number: Int64, in database: Database) throws(DatabaseError) -> ChunkID? {
-        let bytes = try database.first("SELECT \(id) FROM (SELECT ? AS number) i", .integer(number)) { $0.bytes(0) }
+        var bytes = try database.first("SELECT id FROM chunks WHERE number = ?", .integer(number)) { $0.bytes(0) }
+        if bytes == nil { bytes = try database.first(pieceIDByNumber, .integer(number)) { $0.bytes(0) } }
         return bytes.flatMap { Bytes32($0) }.map { ChunkID($0) }
     }
 
