@@ -121,12 +121,12 @@ import Testing
         }
     }
 
-    @Test func aFullDiskIsMeasuredUntilItHasRoom() async throws {
+    @Test(arguments: [false, true]) func aFullDiskIsMeasuredOnlyForMembers(isForStrangers: Bool) async throws {
         try await withIdleHolder { (_, holder) async throws in
             let context = holder.service.context
-            context.liveSettings.update { $0.reserveFreeBytes = 1 << 40 }
+            context.liveSettings.update { ($0.reserveFreeBytes, $0.isForStrangers) = (1 << 40, isForStrangers) }
             #expect(try await context.freeBytes() == 0)
-            #expect(holder.blobs.measurements.value == 1)
+            #expect(holder.blobs.measurements.value == (isForStrangers ? 0 : 1))
         }
     }
 }

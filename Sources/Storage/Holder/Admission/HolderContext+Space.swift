@@ -43,10 +43,11 @@ extension HolderContext {
     }
 
     private func diskFreeBytes(wakesDisk: Bool) async throws(BlobStoreError) -> Int64 {
-        // Nothing but measuring shows that a store is well again, or that other programs have made room.
+        // Nothing but measuring shows that a store is well again, or that other programs have made room. Strangers
+        // can wait for that: their store is full whenever friends may still claim the rest of the disk.
         if !wakesDisk, watch.problem == nil, let disk = blobs as? any SleepingDisk,
             let free = await lastRoom.freeBytes(whileAsleep: disk, hour: settings.dailyHour, time),
-            free - settings.reserveFreeBytes >= Self.headroom
+            settings.isForStrangers || free - settings.reserveFreeBytes >= Self.headroom
         {
             return free
         }
