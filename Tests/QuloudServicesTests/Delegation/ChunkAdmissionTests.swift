@@ -31,6 +31,17 @@ import Testing
         return try await TakeOver(bench.holder, from: source.blobs, of: source.holder.keys).run()
     }
 
+    @Test(arguments: [true, false])
+    func withoutHolesExpiredChunksMakeRoomTogether(punches: Bool) async throws {
+        let bench = try TokenBench()
+        if !punches { bench.blobs.stopPunching() }
+        bench.holder.liveSettings.update { $0.capacityBytes = 90_000 }
+        for number in UInt8(1)...4 { #expect(try await bench.put(chunk(number)) == .copies([.stored])) }
+        for number in UInt8(1)...3 { try await expire(chunk(number), at: bench) }
+        #expect(try await bench.put(chunk(5)) == .copies([.stored]))
+        #expect(try await bench.holder.index.usage().chunks == (punches ? 4 : 2))
+    }
+
     @Test func expiredChunksMakeWayForADelegate() async throws {
         let bench = try await fullBench()
         #expect(try await bench.put(chunk(2)) == .refused(.noSpace))

@@ -97,8 +97,12 @@ package struct ExpireLeases: Sendable {
     /// Returns the bytes freed.
     func reclaim(_ bytes: Int64, of member: [UInt8]?) async throws -> Int64 {
         guard bytes > 0, !context.mayLackRows else { return 0 }
-        let expired = try await oldest(bytes, of: member)
-        guard expired.storedBytes >= bytes else { return 0 }
+        var expired = try await oldest(bytes, of: member)
+        guard expired.storedBytes >= bytes, let first = expired.first else { return 0 }
+        if context.blobs.appends, (try? await context.blobs.punch([], in: first.place.pack)) == false {
+            // Without holes, each new chunk would otherwise have a whole pack copied.
+            expired = try await oldest(max(bytes, context.settings.packBytes / 2), of: member)
+        }
         let deleted = try await changingIfUnchanged(expired) { try await context.index.remove($0) }
         try await FreeSpace(context).run(isUrgent: true)
         context.counters.update { $0.reclaimed += deleted.count }
