@@ -151,7 +151,9 @@ import Testing
         #expect(try await site.node.status().owner?.isAlone == true)
         let holder = Node(
             "holder", in: site.folder, Broker.everywhere.merging(["QULOUD_PAGE_LISTEN": "127.0.0.1:0"]) { $1 })
-        try await holder.make("--broker", "nats://\(address)", "--no-owner")
+        try await holder.make(
+            "--broker", "nats://\(address)", "--user", "quloud", "--password-file",
+            site.node.data + "/broker/broker.password", "--no-owner")
         try await holder.start()
         try await eventually("the holder is noticed") { try await site.node.status().owner?.isAlone != true }
         try await site.backUp()

@@ -13,6 +13,20 @@ package struct SettingsMerge: Sendable {
         let index: Int?
         /// In TOML, by the paths of their keys. Defaults are left out.
         package let values: [String: String]
+        /// Those that are shell commands, as they are run.
+        let commands: [String: String]
+
+        fileprivate init(
+            id: String, title: String, index: Int?, _ values: [(key: ConfigurationKey, value: ConfigurationValue)]
+        ) {
+            (self.id, self.title, self.index) = (id, title, index)
+            section = values.first?.key.section ?? ""
+            self.values = values.reduce(into: [:]) { $0[$1.key.path] = $1.key.text($1.value) }
+            commands = values.reduce(into: [:]) { commands, one in
+                guard SettingsMerge.commandKeys.contains(one.key.path), case .text(let text) = one.value else { return }
+                commands[one.key.path] = text
+            }
+        }
     }
 
     package struct Change: Sendable {
@@ -24,9 +38,7 @@ package struct SettingsMerge: Sendable {
         /// The paths of the keys that take the newer value.
         package let keys: Set<String>
         /// Shell commands that this machine does not run yet.
-        package var commands: [String] {
-            keys.intersection(SettingsMerge.commandKeys).sorted().compactMap { part.values[$0] }
-        }
+        package var commands: [String] { keys.sorted().compactMap { part.commands[$0] } }
     }
 
     package private(set) var changes: [Change] = []
@@ -80,19 +92,12 @@ package struct SettingsMerge: Sendable {
     }
 
     package static func parts(of settings: PortableSettings, stores: [Configuration.Store]? = nil) -> [Part] {
-        var parts = settings.values.map { key, value in
-            Part(
-                id: key.path, title: key.shown.title, section: key.section, index: nil,
-                values: [key.path: key.text(value)])
-        }
+        var parts = settings.values.map { Part(id: $0.key.path, title: $0.key.shown.title, index: nil, [$0]) }
         func add(_ one: Configuration, _ keys: [ConfigurationKey], at index: Int, title: String, id: String? = nil) {
-            let values = PortableSettings.changed(keys, in: one).map { ($0.key.path, $0.key.text($0.value)) }
             // Channels need not have names.
             let namesakes = parts.count { $0.title == title }
-            parts.append(
-                Part(
-                    id: id ?? "\(title) \(namesakes)", title: title, section: keys.first?.section ?? "", index: index,
-                    values: Dictionary(values, uniquingKeysWith: { $1 })))
+            let values = PortableSettings.changed(keys, in: one)
+            parts.append(Part(id: id ?? "\(title) \(namesakes)", title: title, index: index, values))
         }
         for (index, set) in settings.backups.enumerated() {
             add(Configuration(backup: set), ConfigurationKey.backupKeys, at: index, title: "set \(set.name)")
