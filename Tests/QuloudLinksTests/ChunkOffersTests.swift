@@ -9,8 +9,8 @@ import Testing
         let offers = ChunkOffers()
         let place = ChunkOffers.Place(mailbox: MailboxID(Bytes32()), chunk: ChunkID(Bytes32()))
         offers.add(Offer.Chunk(place.chunk, sealed: [1]), at: place, isLost: false)
-        #expect(await offers.whileOffered(place) {})
-        let isSent = await offers.whileOffered(place) {
+        #expect(await offers.whileOpen(place.mailbox) {})
+        let isSent = await offers.whileOpen(place.mailbox) {
             offers.close(place.mailbox)
             await untilCancelled()
         }

@@ -26,13 +26,14 @@ final class ChunkOffers: Sendable {
         var busy: Set<NodeID> = []
         var uploads = 0
         var interruptions = 0
+        /// What is being sent, by run.
+        var sending: [(mailbox: MailboxID, task: Task<Void, Never>)] = []
     }
 
     /// A holder that has asked for nothing for so long is not using its link.
     private static let lately: Duration = .seconds(20)
 
     private let state = Mutex(State())
-    private let closings = Latest(0)
 
     subscript(place: Place) -> Entry? { state.withLock { $0.offers[place] } }
 
@@ -66,24 +67,27 @@ final class ChunkOffers: Sendable {
     }
 
     func close(_ mailbox: MailboxID) {
-        state.withLock { state in state.offers = state.offers.filter { $0.key.mailbox != mailbox } }
-        closings.update { $0 += 1 }
+        let sending = state.withLock { state in
+            state.offers = state.offers.filter { $0.key.mailbox != mailbox }
+            return state.sending.filter { $0.mailbox == mailbox }
+        }
+        for (_, task) in sending { task.cancel() }
     }
 
-    /// Runs `upload`, and cancels it if the chunk's mailbox is closed first. Returns whether it ran to its end.
-    func whileOffered(_ place: Place, _ upload: @escaping @Sendable () async -> Void) async -> Bool {
-        await withTaskGroup(of: Bool.self) { group in
-            group.addTask {
-                await upload()
-                return true
-            }
-            group.addTask {
-                try? await self.closings.wait { _ in self[place] == nil }
-                return false
-            }
-            defer { group.cancelAll() }
-            return await group.next() == true
+    /// Runs `upload`, and cancels it if the mailbox is closed first. Returns whether it ran to its end.
+    func whileOpen(_ mailbox: MailboxID, _ upload: @escaping @Sendable () async -> Void) async -> Bool {
+        let task = state.withLock { state in
+            let task = Task { await upload() }
+            state.sending.append((mailbox, task))
+            return task
         }
+        await withTaskCancellationHandler {
+            await task.value
+        } onCancel: {
+            task.cancel()
+        }
+        state.withLock { $0.sending.removeAll { $0.task == task } }
+        return !task.isCancelled
     }
 
     /// Whether a linked holder can be left to fetch the chunk itself: not if its ticket is repeated while it asks for

@@ -98,7 +98,7 @@ extension LinkChannel {
             }
             guard !session.isLocal else { return await session.respond(.answer(sealed), to: id) }
             // On a slow line, the chunks of a run that has ended would hold up the next run for minutes.
-            let isSent = await offers.whileOffered(place) { [self] in
+            let isSent = await offers.whileOpen(place.mailbox) { [self] in
                 do { try await relay.pass(sealed.count, in: place.mailbox) } catch { return }
                 await session.respond(.answer(sealed), to: id)
             }

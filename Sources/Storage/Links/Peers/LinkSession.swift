@@ -16,9 +16,20 @@ final class LinkSession: Sendable {
         let closed: @Sendable (LinkSession, LinkError) -> Void
     }
 
+    private struct Waiter: Sendable {
+        let response = Promise<Response>()
+        /// Fulfilled with the response, or at the watchdog's next look.
+        let roused = Promise<Void>()
+
+        func end(_ result: Result<Response, any Error>) {
+            response.fulfil(result)
+            roused.fulfil(.success(()))
+        }
+    }
+
     private struct State {
         var lastID: UInt32 = 0
-        var waiting: [UInt32: Promise<Response>] = [:]
+        var waiting: [UInt32: Waiter] = [:]
         var working: [UInt32: Task<Void, Never>] = [:]
         var frames: UInt64 = 0
         var usedAt: Duration
@@ -103,15 +114,24 @@ final class LinkSession: Sendable {
 
     /// nil when the peer did not respond in time although the link worked to the end.
     func request(_ message: LinkMessage, timeout: Duration) async throws(LinkError) -> Response? {
-        let (id, response) = try expect()
+        let (id, waiter) = try expect()
         defer {
             state.withLock { $0.waiting[id] = nil }
-            if response.current == nil { link.post(LinkMessage.cancel.frame(id: id)) }
+            if waiter.response.current == nil { link.post(LinkMessage.cancel.frame(id: id)) }
         }
         try await send(message.frame(id: id))
+        return try await response(for: waiter, timeout: timeout)
+    }
+
+    private func response(for waiter: Waiter, timeout: Duration) async throws(LinkError) -> Response? {
+        let response = waiter.response
+        if let early = response.current { return early }
         // From here, since a slow line moves too little during one round trip.
         var progress = link.progress
-        if let response = try await wait(for: response, within: timeout) { return response }
+        let deadline = time.uptime + timeout
+        // Nearly every response comes before the watchdog's next look, and so costs no timer and no tasks.
+        if timeout > SilenceRule.interval { try? await waiter.roused.value() }
+        if let response = try await wait(for: response, within: max(.zero, deadline - time.uptime)) { return response }
         try await roundTrip()
         // The pong overtakes chunks, so the response may be among those that are still arriving.
         let end = time.uptime + LinkPace.longest
@@ -127,20 +147,20 @@ final class LinkSession: Sendable {
         let (id, pong) = try expect()
         defer { state.withLock { $0.waiting[id] = nil } }
         link.post(LinkMessage.ping.frame(id: id))
-        _ = try await wait(for: pong, within: .seconds(30))
+        _ = try await wait(for: pong.response, within: .seconds(30))
     }
 
-    private func expect() throws(LinkError) -> (UInt32, Promise<Response>) {
-        let response = Promise<Response>()
+    private func expect() throws(LinkError) -> (UInt32, Waiter) {
+        let waiter = Waiter()
         let id: Result<UInt32, LinkError> = state.withLock { state in
             if let failure = state.failure { return .failure(failure) }
             // 0 is for frames that need no response.
             state.lastID = state.lastID % .max + 1
-            state.waiting[state.lastID] = response
+            state.waiting[state.lastID] = waiter
             return .success(state.lastID)
         }
         watch()
-        return (try id.get(), response)
+        return (try id.get(), waiter)
     }
 
     private func wait<Value: Sendable>(
@@ -188,7 +208,7 @@ final class LinkSession: Sendable {
         case .ping: link.post(LinkMessage.pong.frame(id: frame.id))
         case .cancel: state.withLock { $0.working[frame.id] }?.cancel()
         case .pong, .answer, .directions:
-            state.withLock { $0.waiting[frame.id] }?.fulfil(.success(Response(message: message, took: took)))
+            state.withLock { $0.waiting[frame.id] }?.end(.success(Response(message: message, took: took)))
         case .question, .get, .notice, .introduce, .introduced: work(on: message, frame.id, handlers)
         }
     }
@@ -224,6 +244,9 @@ final class LinkSession: Sendable {
             case .ping: post(.ping)
             case .wait: break
             }
+            for (_, waiter) in state.withLock(\.waiting).sorted(by: { $0.key < $1.key }) {
+                waiter.roused.fulfil(.success(()))
+            }
             let now = time.uptime
             let isOver = state.withLock { state in
                 guard state.isIdle, now - state.usedAt >= Self.watchedFor else { return false }
@@ -243,7 +266,7 @@ final class LinkSession: Sendable {
         }
         if let first = before.failure { return first }
         greeted.fulfil(.failure(reason))
-        for (_, response) in before.waiting.sorted(by: { $0.key < $1.key }) { response.fulfil(.failure(reason)) }
+        for (_, waiter) in before.waiting.sorted(by: { $0.key < $1.key }) { waiter.end(.failure(reason)) }
         for (_, task) in before.working.sorted(by: { $0.key < $1.key }) { task.cancel() }
         before.watchdog?.cancel()
         return reason
