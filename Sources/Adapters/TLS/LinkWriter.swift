@@ -4,7 +4,7 @@ import QuloudSystem
 /// The sending half of a link's thread. Small frames go out as soon as the output is empty. Fragments also wait until
 /// the kernel has little to send, and the line has room.
 final class LinkWriter {
-    private static let fragmentsMax = 8
+    private static let fragmentsMax = 16
     /// A small frame cannot overtake what is encrypted already. Batches therefore grow only while the line takes them
     /// faster than this.
     private static let batchTime: Duration = .milliseconds(5)

@@ -4,14 +4,14 @@ import QuloudCore
 final class Strand {
     /// It is not read while so many of its stripes wait for one on another strand.
     private static let earlyMax = 16
-    private static let readBytesMax = 128 << 10
+    private static let readBytesMax = 256 << 10
 
     let stream: TLSStream
     /// nil for a link's first connection.
     private let permit: StrandRegistry.Permit?
     private var reader = FrameReader()
     /// When the first bytes of the incomplete record arrived.
-    private var recordBegan: ContinuousClock.Instant?
+    private var recordBegan: Duration?
     private var early: [(number: UInt64, bytes: [UInt8])] = []
     private var lastStripe: UInt64?
     private(set) var hasLeft = false
@@ -34,7 +34,7 @@ final class Strand {
     /// The frames that the next record completes; nil if that has not arrived.
     func nextFrames(through record: inout [UInt8]) throws(LinkError) -> [FrameReader.Arrival]? {
         guard stream.hasInput else { return nil }
-        let began = recordBegan ?? .now
+        let began = recordBegan ?? FrameReader.now
         recordBegan = began
         guard let count = try stream.decrypt(into: &record) else { return nil }
         recordBegan = nil

@@ -79,7 +79,7 @@ final class StrandBundle {
             guard let bytes = strand.take(stripe: nextIn) else { continue }
             nextIn += 1
             usedAt = .now
-            return try reader.take(bytes[...], from: first.stream.remote, began: usedAt)
+            return try reader.take(bytes[...], from: first.stream.remote, began: FrameReader.now)
         }
         return nil
     }

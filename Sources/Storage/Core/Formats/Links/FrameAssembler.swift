@@ -5,6 +5,13 @@ package struct FrameAssembler: Sendable {
         let id: UInt32
         let size: Int
         var isLarge: Bool { size > LinkFrame.fragmentMax }
+
+        /// - Parameter bytes: all of a header. There is one for every 16 KiB, so it is read in place.
+        init(_ bytes: UnsafeRawBufferPointer) {
+            kind = bytes[0]
+            id = UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 1, as: UInt32.self))
+            size = Int(UInt32(bigEndian: bytes.loadUnaligned(fromByteOffset: 5, as: UInt32.self)))
+        }
     }
 
     private var headerBytes: [UInt8] = []
@@ -25,8 +32,8 @@ package struct FrameAssembler: Sendable {
         var rest = bytes[...]
         while true {
             if fragment == nil {
-                let part = rest.prefix(LinkFrame.headerCount - headerBytes.count)
-                headerBytes += part
+                let part = UnsafeRawBufferPointer(rebasing: rest.prefix(LinkFrame.headerCount - headerBytes.count))
+                headerBytes.append(contentsOf: part)
                 rest = rest.dropFirst(part.count)
                 guard headerBytes.count == LinkFrame.headerCount else { return frames }
                 try beginFragment()
@@ -34,7 +41,7 @@ package struct FrameAssembler: Sendable {
             guard let (header, left) = fragment else { return frames }
             let part = UnsafeRawBufferPointer(rebasing: rest.prefix(left))
             rest = rest.dropFirst(part.count)
-            if header.isLarge { large += part } else { small += part }
+            if header.isLarge { large.append(contentsOf: part) } else { small.append(contentsOf: part) }
             guard part.count == left else {
                 fragment = (header, left - part.count)
                 return frames
@@ -45,10 +52,8 @@ package struct FrameAssembler: Sendable {
     }
 
     private mutating func beginFragment() throws(WireError) {
-        var reader = WireReader(headerBytes)
-        let header = Header(
-            kind: try reader.integer(), id: try reader.integer(), size: Int(try reader.integer(UInt32.self)))
-        headerBytes = []
+        let header = headerBytes.withUnsafeBytes { Header($0) }
+        headerBytes.removeAll(keepingCapacity: true)
         guard header.size <= LinkFrame.bodyMax else { throw .outOfRange("frame of \(header.size) bytes") }
         guard header.isLarge else { return fragment = (header, header.size) }
         if largeHeader == nil {
