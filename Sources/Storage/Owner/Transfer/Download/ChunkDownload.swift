@@ -26,12 +26,14 @@ struct ChunkDownload<Value: Sendable> {
     /// What keeps all peers from being asked. Own stores are asked all the same.
     var networkError: FabricError?
 
+    /// - Parameter replicas: as the catalog has them, if they were just read.
     init(
-        _ fetcher: ChunkFetcher, _ chunk: ChunkHandle, size: Int,
+        _ fetcher: ChunkFetcher, _ chunk: ChunkHandle, size: Int, replicas: [Replica]? = nil,
         body: @escaping @Sendable (UnsafeRawBufferPointer) -> Value
     ) {
         (context, workStart) = (fetcher.context, fetcher.start)
         (self.chunk, self.size, self.body) = (chunk, size, body)
+        self.replicas = replicas
         outages = context.client.outagesFromNow()
     }
 

@@ -13,10 +13,11 @@ extension ChunkFetcher {
         guard let cutter = whole.flatMap({ PieceCutter($0) }) else { return nil }
         let replicas = try await context.catalog.replicas(of: pieces.map(\.id))
         let sources = pieces.map { piece in
-            let nodes = replicas[piece.id, default: []].filter(\.state.counts).map(\.node)
+            let own = replicas[piece.id, default: []]
+            let nodes = own.filter(\.state.counts).map(\.node)
             let records = nodes.map { context.destinations[$0] }
             let ranks = records.filter { !$0.downloadWait.isSilent(at: context.time.uptime) }.map(\.paces.downloadRank)
-            return PieceSource(piece: piece, nodes: nodes, rank: ranks.min() ?? .max)
+            return PieceSource(piece: piece, replicas: own, nodes: nodes, rank: ranks.min() ?? .max)
         }
         return PieceSearch(chunk: chunk, cutter: cutter, sources: sources.bestFirst)
     }
@@ -82,7 +83,9 @@ extension ChunkFetcher {
 
     private func fetch(_ source: PieceSource, _ effort: Effort) async throws -> Event {
         do {
-            return .came(source.number, try await piece(source.piece, effort))
+            // A later search reads the catalog again, since the first may have changed it.
+            let replicas = effort == .known ? source.replicas : nil
+            return .came(source.number, try await piece(source.piece, effort, replicas: replicas))
         } catch let error as ChunkUnavailable {
             return .failed(source.number, error)
         }
@@ -98,6 +101,7 @@ extension ChunkFetcher {
 /// Where a piece may come from.
 private struct PieceSource: Sendable {
     let piece: CatalogChunk
+    let replicas: [Replica]
     let nodes: [NodeID]
     /// As `DestinationPaces.downloadRank`; the highest for the silent.
     let rank: Int

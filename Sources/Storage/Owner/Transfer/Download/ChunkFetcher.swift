@@ -47,8 +47,8 @@ package struct ChunkFetcher: Sendable {
     }
 
     /// A piece, which is a chunk like any other.
-    func piece(_ piece: CatalogChunk, _ effort: Effort) async throws -> [UInt8] {
-        var download = ChunkDownload(self, piece.handle, size: piece.sealedSize) { Array($0) }
+    func piece(_ piece: CatalogChunk, _ effort: Effort, replicas: [Replica]? = nil) async throws -> [UInt8] {
+        var download = ChunkDownload(self, piece.handle, size: piece.sealedSize, replicas: replicas) { Array($0) }
         // A disk that a friend handed back has pieces.
         if let bytes = try await download.askStores(includingBilled: true) { return bytes }
         if let bytes = try await download.askKnown() { return bytes }

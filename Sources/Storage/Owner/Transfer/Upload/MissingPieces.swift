@@ -15,7 +15,7 @@ struct MissingPieces: Sendable {
     {
         guard let cutter = PieceCutter(whole) else { return nil }
         let pieces = try await catalog.pieces(of: [whole.id])[whole.id, default: []]
-        let replicas = try await catalog.replicas(of: pieces.map(\.id))
+        let replicas = pieces.isEmpty ? [:] : try await catalog.replicas(of: pieces.map(\.id))
         let nodes = replicas.mapValues { copies in
             copies.filter { $0.state.counts && !leaving.contains($0.node) }.map(\.node)
         }
@@ -51,10 +51,11 @@ struct MissingPieces: Sendable {
             return row
         }
         var news = source.map { PreparedChunk(chunk: whole, source: $0, pieces: rows) }
+        let group = cutter.group
         let orders = zip(cut, rows).filter { numbers.contains($0.0.number) }.map { piece, row in
             defer { news = nil }
             return Placer.Order(
-                sealed: piece.bytes, chunk: row, news: news, wanted: 1, excluded: excluded, group: cutter.group)
+                sealed: piece.bytes, chunk: row, news: news, wanted: 1, excluded: excluded, group: group)
         }
         return (orders, PieceList(of: whole, rows))
     }
