@@ -16,7 +16,9 @@ import Testing
         keys = try NodeKeys(secret: SecretBytes(copying: [UInt8](32..<64)))
         hello = LinkHello(incarnation: 0x0102_0304_0506_0708, serves: true, addresses: try Fixture.addresses())
         offer = PunchOffer(try ["2001:db8::1", "192.0.2.7"].map { try endpoint($0, port: 40000) })
-        let files = ["links", "link-connections"].map { Checkout.path("Tests/QuloudCoreTests/Vectors/\($0).txt") }
+        let files = ["links", "link-connections", "link-streams"].map {
+            Checkout.path("Tests/QuloudCoreTests/Vectors/\($0).txt")
+        }
         let text = try files.map { try String(contentsOfFile: $0, encoding: .utf8) }.joined()
         var vectors: [String: String] = [:]
         for line in text.split(separator: "\n") where line.first != "#" {
@@ -39,6 +41,8 @@ import Testing
             ("directions_unknown", .directions(.unknown)), ("directions_relay", .directions(.relay)),
             ("directions_holders", .directions(.holders([.numbered(1), .numbered(2)]))),
             ("introduce", .introduce(.numbered(1), offer)), ("introduced", .introduced(.numbered(1), offer)),
+            ("feature", .feature(.stream)),
+            ("stream", .stream(StreamRequest(mailbox: .numbered(2), chunks: [.numbered(1), .numbered(3)]))),
         ]
     }
 
@@ -69,10 +73,13 @@ import Testing
     @Test func valuesOutOfRangeAreRefused() {
         func zeros(_ count: Int) -> [UInt8] { [UInt8](repeating: 0, count: count) }
         let oversized = LinkMessage.question(.prove, zeros(Limits.messageSizeMax + 1)).frame(id: 1)
+        let tooMany: [UInt8] = (1...65).flatMap { ChunkID.numbered($0).value.bytes }
         let frames: [LinkFrame] = [
             LinkFrame(kind: 1, id: 0, body: zeros(8) + [2, 0]), LinkFrame(kind: 6, id: 1, body: zeros(64) + [4, 0]),
             LinkFrame(kind: 6, id: 1, body: zeros(64) + [0, 3]), LinkFrame(kind: 8, id: 1, body: [3]),
             LinkFrame(kind: 8, id: 1, body: [2, 9] + zeros(288)), oversized,
+            LinkFrame(kind: 14, id: 1, body: zeros(33)), LinkFrame(kind: 14, id: 1, body: zeros(32) + [2] + zeros(64)),
+            LinkFrame(kind: 14, id: 1, body: zeros(32) + [65] + tooMany),
         ]
         for frame in frames { #expect(throws: WireError.self) { try LinkMessage.parse(frame) } }
     }
@@ -80,6 +87,7 @@ import Testing
     @Test func framesAndRequestsOfLaterVersionsAreSkipped() throws {
         #expect(try LinkMessage.parse(LinkFrame(kind: 99, id: 1, body: [1, 2, 3])) == nil)
         #expect(try LinkMessage.parse(LinkFrame(kind: 5, id: 1, body: [2, 0x7A, 0x7A, 1])) == nil)
+        #expect(try LinkMessage.parse(LinkFrame(kind: 13, id: 0, body: [2, 0x7A, 0x7A])) == nil)
     }
 
     @Test func theAddressExchangeMatchesItsVectors() throws {

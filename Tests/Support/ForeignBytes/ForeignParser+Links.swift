@@ -22,10 +22,11 @@ extension ForeignParser {
         let node = NodeID(ForeignKeys.requestHash)
         let request = ChunkRequest(
             chunk: ForeignKeys.chunk, mailbox: MailboxID(ForeignKeys.requestHash), source: .any, relay: .slower)
+        let stream = StreamRequest(mailbox: request.mailbox, chunks: [request.chunk, ChunkID(Bytes32())])
         let messages: [LinkMessage] = [
             .hello(linkHello), .ping, .pong, .cancel, .question(.retrieve, [1, 2, 3]), .get(request), .answer([1, 2]),
             .directions(.unknown), .directions(.relay), .directions(.holders([node, node])),
-            .introduce(node, punchOffer), .introduced(node, punchOffer),
+            .introduce(node, punchOffer), .introduced(node, punchOffer), .feature(.stream), .stream(stream),
         ]
         return messages.map { $0.frame(id: 7) }
     }()

@@ -153,6 +153,14 @@ package protocol CheckingFabric: HolderFabric {
     ) async throws(FabricError) -> Value?
 }
 
+/// A holder's fabric that can ask for several chunks in one request.
+package protocol StreamingFabric: HolderFabric {
+    /// Says that the chunks of these verified requests are about to be fetched, in this order. It bounds what it asks
+    /// for ahead, and `fetch` works as ever for the rest.
+    /// - Returns: what to call when the fetches are over, which drops whatever was not fetched.
+    func expect(_ requests: [(request: StoreRequest, member: NodeID)]) -> @Sendable () -> Void
+}
+
 extension HolderFabric {
     /// A copy of the sealed chunk.
     package func fetch(_ chunk: ChunkID, from postbox: Postbox) async throws(FabricError) -> [UInt8]? {

@@ -6,6 +6,8 @@ extension AcceptChunks {
         var failure: BlobStoreError?
         // One moment for all, so that they stand alike and share a row.
         let now = context.time.now
+        let endStreams = (context.fabric as? any StreamingFabric)?.expect(candidates.map { ($0.request, $0.member) })
+        defer { endStreams?() }
         await withTaskGroup(of: (Candidate, Fetched).self) { group in
             var rest = candidates[...]
             let writer = batch.writer

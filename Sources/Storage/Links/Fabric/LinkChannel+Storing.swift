@@ -22,6 +22,7 @@ extension LinkChannel {
                     offers.trusts(holder, with: Place(mailbox: mailbox, chunk: chunk.id), now: links.time.uptime)
                 {
                     session.watch()
+                    session.announce(.stream)
                 } else if !relayed.contains(chunk.id) {
                     relayed.append(chunk.id)
                 }
@@ -103,6 +104,34 @@ extension LinkChannel {
                 await session.respond(.answer(sealed), to: id)
             }
             if !isSent, !Task.isCancelled { await session.respond(.directions(.unknown), to: id) }
+        }
+    }
+
+    /// Responds to a holder's request for several chunks, one after the other.
+    func stream(_ request: StreamRequest, _ id: UInt32, on session: LinkSession) async {
+        let responses = request.responses(to: id)
+        let done = Latest(0)
+        _ = await offers.whileOpen(request.mailbox) { [self] in
+            for response in responses {
+                await send(Place(mailbox: request.mailbox, chunk: response.chunk), response.id, on: session)
+                guard !Task.isCancelled else { return }
+                done.update { $0 += 1 }
+            }
+        }
+        guard !Task.isCancelled else { return }
+        for response in responses.dropFirst(done.value) {
+            await session.respond(.directions(.unknown), to: response.id)
+        }
+    }
+
+    private func send(_ place: Place, _ id: UInt32, on session: LinkSession) async {
+        let request = ChunkRequest(chunk: place.chunk, mailbox: place.mailbox, source: .owner, relay: .unknown)
+        guard offers.way(for: request, from: session.peer, isLocal: session.isLocal, now: links.time.uptime) == .bytes,
+            let sealed = offers[place]?.sealed
+        else { return await session.respond(.directions(.unknown), to: id) }
+        await offers.uploading(place, to: session.peer) {
+            do { if !session.isLocal { try await relay.pass(sealed.count, in: place.mailbox) } } catch { return }
+            await session.respond(.answer(sealed), to: id)
         }
     }
 }

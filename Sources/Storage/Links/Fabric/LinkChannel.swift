@@ -14,8 +14,8 @@ package final class LinkChannel: HolderChannel {
     package init(_ relay: BrokerChannel, links: PeerLinks) {
         (self.relay, self.links) = (relay, links)
         let supplier = PeerLinks.Supplier(
-            supply: { [self] in await supply($1, $2, on: $0) }, lost: { [offers] in offers.interrupt($0) },
-            hasBacklog: { [offers] in offers.hasBacklog })
+            supply: { [self] in await supply($1, $2, on: $0) }, stream: { [self] in await stream($1, $2, on: $0) },
+            lost: { [offers] in offers.interrupt($0) }, hasBacklog: { [offers] in offers.hasBacklog })
         links.state.withLock { $0.supplier = supplier }
     }
 

@@ -26,6 +26,9 @@ extension LinkedHolderFabric {
     package func fetchChecked<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
     ) async throws(FabricError) -> Value? {
+        if let bytes = await takeStreamed(chunk, from: postbox) {
+            return bytes.withUnsafeBytes { body($0, SealedChunk.id(of: $0) == chunk) }
+        }
         let matching = tickets(for: chunk, from: postbox)
         // An owner that calls the lanes has put the chunk on the relay.
         if let ticket = matching.filter({ $0.request.node != nil }).max(by: { $0.request.issued < $1.request.issued }),

@@ -14,6 +14,9 @@ package final class LinkedHolderFabric: CheckingFabric {
         /// By their deliveries' tokens, until they are settled. Their proofs are not verified.
         var tickets: [String: [HeldTicket]] = [:]
         var paces = SourcePaces()
+        /// Chunks that were asked for in a stream, until they are fetched.
+        var streamed: [StreamedChunk: (session: LinkSession, id: UInt32)] = [:]
+        var streamRoom = StreamRule.bytesMax
     }
 
     /// No ticket is valid for longer.

@@ -19,10 +19,16 @@ package enum LinkMessage: Sendable, Equatable {
     case introduce(NodeID, PunchOffer)
     /// This member's offer, passed on.
     case introduced(NodeID, PunchOffer)
+    case feature(LinkFeature)
+    /// Stands for a `get` of each chunk.
+    case stream(StreamRequest)
 
     private enum Kind: UInt8 {
         case hello = 1
         case ping, pong, cancel, question, get, answer, directions, notice, introduce, introduced
+        // 12 is the carrier's.
+        case feature = 13
+        case stream
     }
 
     package func frame(id: UInt32) -> LinkFrame {
@@ -44,6 +50,12 @@ package enum LinkMessage: Sendable, Equatable {
         case .get(let request):
             kind = .get
             request.write(to: &writer)
+        case .feature(let feature):
+            kind = .feature
+            writer.put(short: feature.rawValue.utf8)
+        case .stream(let request):
+            kind = .stream
+            request.write(to: &writer)
         case .directions(let directions):
             kind = .directions
             directions.write(to: &writer)
@@ -55,7 +67,7 @@ package enum LinkMessage: Sendable, Equatable {
         return LinkFrame(kind: kind.rawValue, id: id, body: writer.take())
     }
 
-    /// nil for a frame or a question of a later version, which is skipped.
+    /// nil for a frame, a question or a feature of a later version, which is skipped.
     package static func parse(_ frame: LinkFrame) throws(WireError) -> LinkMessage? {
         var reader = WireReader(frame.body)
         let message: LinkMessage
@@ -70,6 +82,11 @@ package enum LinkMessage: Sendable, Equatable {
         case .cancel: message = .cancel
         case .hello: message = .hello(try LinkHello(from: &reader))
         case .get: message = .get(try ChunkRequest(from: &reader))
+        case .stream: message = .stream(try StreamRequest(from: &reader))
+        case .feature:
+            let name = String(decoding: try reader.short(), as: UTF8.self)
+            guard let feature = LinkFeature(rawValue: name) else { return nil }
+            message = .feature(feature)
         case .directions: message = .directions(try ChunkDirections(from: &reader))
         case .introduce: message = .introduce(try reader.id(), try PunchOffer(from: &reader))
         case .introduced: message = .introduced(try reader.id(), try PunchOffer(from: &reader))

@@ -36,7 +36,16 @@ final class LinkSession: Sendable {
         var heardAt: Duration = .zero
         var watchdog: Task<Void, Never>?
         var failure: LinkError?
+        var ownFeatures: Set<LinkFeature> = []
+        var peerFeatures: Set<LinkFeature> = []
         var isIdle: Bool { waiting.isEmpty && working.isEmpty }
+
+        /// The first of so many in a row. 0 is for frames that need no response.
+        mutating func takeIDs(_ count: Int) -> UInt32 {
+            if lastID > .max - UInt32(count) { lastID = 0 }
+            defer { lastID += UInt32(count) }
+            return lastID + 1
+        }
     }
 
     /// Of one peer at a time; more are dropped, as on the relay.
@@ -105,6 +114,13 @@ final class LinkSession: Sendable {
 
     func post(_ message: LinkMessage) { link.post(message.frame(id: 0)) }
 
+    /// Tells the peer, unless that was done before.
+    func announce(_ feature: LinkFeature) {
+        if state.withLock({ $0.ownFeatures.insert(feature).inserted }) { post(.feature(feature)) }
+    }
+
+    func hasPeer(_ feature: LinkFeature) -> Bool { state.withLock { $0.peerFeatures.contains(feature) } }
+
     func close(_ reason: LinkError) {
         end(reason)
         link.close()
@@ -121,6 +137,36 @@ final class LinkSession: Sendable {
         }
         try await send(message.frame(id: id))
         return try await response(for: waiter, timeout: timeout)
+    }
+
+    /// Returns the request's id. The responses wait in memory until they are taken, or `end(_:id:)` is called.
+    func begin(_ stream: StreamRequest) throws(LinkError) -> UInt32 {
+        let id: Result<UInt32, LinkError> = state.withLock { state in
+            if let failure = state.failure { return .failure(failure) }
+            let id = state.takeIDs(1 + stream.chunks.count)
+            for response in stream.responses(to: id) { state.waiting[response.id] = Waiter() }
+            return .success(id)
+        }
+        link.post(LinkMessage.stream(stream).frame(id: try id.get()))
+        watch()
+        return try id.get()
+    }
+
+    /// Takes one response of a stream; as `request`.
+    func response(_ id: UInt32, timeout: Duration) async throws(LinkError) -> Response? {
+        guard let waiter = state.withLock({ $0.waiting[id] }) else { throw LinkError(.closed, "the stream has ended") }
+        let response = try await response(for: waiter, timeout: timeout)
+        if response != nil { state.withLock { $0.waiting[id] = nil } }
+        return response
+    }
+
+    /// Drops the responses that were not taken, and cancels those that have not come.
+    func end(_ stream: StreamRequest, id: UInt32) {
+        let left = state.withLock { state in
+            stream.responses(to: id).compactMap { state.waiting.removeValue(forKey: $0.id) }
+        }
+        if left.contains(where: { $0.response.current == nil }) { link.post(LinkMessage.cancel.frame(id: id)) }
+        for waiter in left { waiter.end(.failure(LinkError(.closed, "the stream has ended"))) }
     }
 
     private func response(for waiter: Waiter, timeout: Duration) async throws(LinkError) -> Response? {
@@ -154,10 +200,9 @@ final class LinkSession: Sendable {
         let waiter = Waiter()
         let id: Result<UInt32, LinkError> = state.withLock { state in
             if let failure = state.failure { return .failure(failure) }
-            // 0 is for frames that need no response.
-            state.lastID = state.lastID % .max + 1
-            state.waiting[state.lastID] = waiter
-            return .success(state.lastID)
+            let id = state.takeIDs(1)
+            state.waiting[id] = waiter
+            return .success(id)
         }
         watch()
         return (try id.get(), waiter)
@@ -209,7 +254,8 @@ final class LinkSession: Sendable {
         case .cancel: state.withLock { $0.working[frame.id] }?.cancel()
         case .pong, .answer, .directions:
             state.withLock { $0.waiting[frame.id] }?.end(.success(Response(message: message, took: took)))
-        case .question, .get, .notice, .introduce, .introduced: work(on: message, frame.id, handlers)
+        case .feature(let feature): state.withLock { _ = $0.peerFeatures.insert(feature) }
+        case .question, .get, .stream, .notice, .introduce, .introduced: work(on: message, frame.id, handlers)
         }
     }
 

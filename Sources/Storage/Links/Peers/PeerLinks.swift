@@ -46,6 +46,7 @@ package final class PeerLinks: Sendable {
     }
     struct Supplier: Sendable {
         let supply: @Sendable (LinkSession, ChunkRequest, _ id: UInt32) async -> Void
+        let stream: @Sendable (LinkSession, StreamRequest, _ id: UInt32) async -> Void
         /// The last link to a node has ended.
         let lost: @Sendable (NodeID) -> Void
         let hasBacklog: @Sendable () -> Bool
@@ -286,6 +287,11 @@ package final class PeerLinks: Sendable {
                 return await session.respond(.directions(.unknown), to: id)
             }
             await supplier.supply(session, request, id)
+        case .stream(let request):
+            if rights.mayGetChunks, let supplier = state.withLock(\.supplier) {
+                return await supplier.stream(session, request, id)
+            }
+            for response in request.responses(to: id) { await session.respond(.directions(.unknown), to: response.id) }
         case .question(let kind, let request) where rights.allows(kind):
             let ticket = kind == .chain ? try? StoreRequest.unverified(request) : nil
             // Outside the gate, or holders that wait for each other's chunks could fill each other's gates.

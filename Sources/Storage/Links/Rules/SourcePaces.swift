@@ -45,6 +45,9 @@ package struct SourcePaces: Sendable {
         return theirs >= Self.ample || theirs * 3 >= owners
     }
 
+    /// Whether the node's line is known to be so fast that chunks may queue up for it.
+    package func isAmple(_ node: NodeID, now: Duration) -> Bool { speed(of: .node(node), now: now) ?? 0 >= Self.ample }
+
     /// What to ask the owner for first.
     package mutating func firstSource(from owner: NodeID, now: Duration) -> ChunkRequest.Source {
         guard speed(of: .node(owner), now: now) == nil, let run = chained[owner], now - run.last < Self.memory,

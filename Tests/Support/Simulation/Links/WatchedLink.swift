@@ -80,15 +80,19 @@ final class WatchedLink: Link {
     private func note(received frame: LinkFrame) {
         guard let message = try? LinkMessage.parse(frame) else { return }
         let answer: Crossing.Kind
+        var ids = [frame.id]
         switch message {
         case .question(let kind, _): answer = .answer(kind)
         case .get: answer = .fetched
+        case .stream(let stream): (answer, ids) = (.fetched, stream.responses(to: frame.id).map(\.id))
         default: return
         }
         let request = Request(answer: answer, isOfRemovedMember: oracle.isRemoved(peer))
         state.withLock { state -> Void in
-            let isRepeated = state.requests[frame.id] != nil
-            if isRepeated { state.requests[frame.id]?.answer = .frame } else { state.requests[frame.id] = request }
+            for id in ids {
+                let isRepeated = state.requests[id] != nil
+                if isRepeated { state.requests[id]?.answer = .frame } else { state.requests[id] = request }
+            }
         }
         // The oracle checks the bytes that come back against the chunk that the holder was asked for.
         if case .question(.retrieve, let bytes) = message {
