@@ -229,6 +229,9 @@ import Testing
             home.restart()
             try await home.backUp()
             #expect(try await home.node().owner().context.holdingNodes().contains(disk))
+            let status = try #require(try await home.perform(StatusRequest()).owner)
+            let sheet = BlankSheet(status, host: "nas", instructions: RecoveryInstructions(.undecided, stores: []))
+            #expect(sheet.places.map(\.text).map { $0.contains("friend1") } == [true])
             home.loseMachine()
             #expect(try await home.perform(RecoverRequest()).awaited == nil)
         }

@@ -30,7 +30,7 @@ package struct BlankSheet: Encodable, Sendable {
         + "away from the machine. Print a new one when a disk, a bucket or a member changes."
 
     package init(_ owner: OwnerStatus, host: String, instructions: RecoveryInstructions) {
-        let members = owner.holders.filter { $0.sealedBytes > 0 }
+        let members = owner.holders.filter { $0.sealedBytes > 0 && $0.isExportDisk != true }
         let (named, unnamed) = (members.filter(\.isAskable), members.filter { !$0.isAskable })
         var places = (owner.stores ?? []).filter { !$0.isReadOnly }.map(Self.line)
         places += named.map { Line(text: "with \(OwnerStatus.title(of: $0)), a member of the network") }

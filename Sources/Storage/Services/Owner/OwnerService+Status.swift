@@ -56,10 +56,12 @@ extension OwnerService {
 
         let proving = try await FullAudit.progress(in: context)
         let destinations = context.destinations.table.recalling(summary)
+        let disks = try await context.exportDisks()
         for (index, holder) in status.holders.enumerated() {
             guard let node = NodeID(hex: holder.node) else { continue }
             status.holders[index].destination = DestinationStatus(destinations[node])
             status.holders[index].proving = proving[node].map { OwnerStatus.Proving(share: $0) }
+            if disks.contains(node) { status.holders[index].isExportDisk = true }
             let seen = destinations[node].sighting?.lastSeen
             let past = [Timestamp(milliseconds: holder.lastSeen), seen].compactMap { $0?.ifPast(at: context.time.now) }
             status.holders[index].lastSeen = past.max()?.milliseconds ?? holder.lastSeen

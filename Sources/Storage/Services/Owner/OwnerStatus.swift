@@ -31,6 +31,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var store: StoreFault?
         /// The holder reports that objects in its bucket are archived; nil otherwise.
         package var isArchived: Bool?
+        /// It is a disk from `quloud export`, and no member; nil otherwise.
+        package var isExportDisk: Bool?
         /// Its state as a destination; nil if this process knows nothing of it yet.
         package var destination: DestinationStatus?
     }
