@@ -26,6 +26,8 @@ import Testing
 
     @Test func catalog() async throws { try await check(CrashPoints(CatalogSubject(), budget: 25)) }
 
+    @Test func fileCache() async throws { try await check(CrashPoints(FileCacheSubject(), budget: 25)) }
+
     @Test(.longForm) func migration() async throws { try await check(CrashPoints(MigrationSubject(), budget: 60)) }
 
     @Test func logs() async throws { try await check(CrashPoints(LogSubject(), budget: 25)) }

@@ -79,6 +79,10 @@ import Testing
         try await check(CatalogSubject(), fault, budget: 5)
     }
 
+    @Test(arguments: [Fault.enospc, .eio]) func fileCache(fault: Fault) async throws {
+        try await check(FileCacheSubject(), fault, budget: 10)
+    }
+
     @Test(arguments: [Fault.enospc, .eio]) func migration(fault: Fault) async throws {
         try await check(MigrationSubject(), fault, budget: 60)
     }

@@ -18,20 +18,19 @@ extension FileDescriptor {
     }
 
     /// The same with what the directory itself says of their kinds, and why there may be more of them.
-    /// - Parameter progress: called for each name.
-    package func listedNames(progress: () -> Void = {}) throws(Errno) -> (names: [ListedName], failure: Errno?) {
+    package func listedNames() throws(Errno) -> (names: [ListedName], failure: Errno?) {
         var names: [ListedName] = []
-        let failure = try list(progress: progress) { names.append($0) }
+        let failure = try list { names.append($0) }
         return (names, failure)
     }
 
     /// Hands over the names one by one, so that a folder of millions takes no memory.
     package func forEachName(_ take: ([UInt8]) -> Void) throws(Errno) {
-        if let failure = try list(progress: {}, { take($0.bytes) }) { throw failure }
+        if let failure = try list({ take($0.bytes) }) { throw failure }
     }
 
-    /// Returns why there may be more names.
-    private func list(progress: () -> Void, _ take: (ListedName) -> Void) throws(Errno) -> Errno? {
+    /// The same with their kinds. Returns why there may be more names.
+    package func list(_ take: (ListedName) -> Void) throws(Errno) -> Errno? {
         let copy = Int32(try retrying("read the folder") { Int(quloud_open_reading(number, ".", O_DIRECTORY)) })
         guard let stream = fdopendir(copy) else {
             let code = errno
@@ -44,7 +43,6 @@ extension FileDescriptor {
             guard let entry = readdir(stream) else {
                 return errno == 0 ? nil : Errno(errno, "read the folder")
             }
-            progress()
             let name = Self.name(of: entry)
             let dot = UInt8(ascii: ".")
             guard name != [dot], name != [dot, dot] else { continue }

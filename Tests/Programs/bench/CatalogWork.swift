@@ -163,7 +163,7 @@ struct CatalogWork {
         for time in 0..<101 {
             let number = Int(Synthetic.mixed(UInt64(time)) % UInt64(directories))
             try await stopwatch.measure(part: "an unchanged file (catalog)") {
-                let files = try await catalog.cached(in: Synthetic.directory(number))
+                let files = try await catalog.cached(in: Synthetic.directory(number), from: [], limit: 1025)
                 let known = try await catalog.chunks(
                     files.flatMap { try FileContent.decode($0.content).map(\.chunk.id) })
                 guard known.count == files.count else {

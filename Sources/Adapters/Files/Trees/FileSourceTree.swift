@@ -55,11 +55,12 @@ package final class FileSourceTree: SourceTree {
     package func names(in directory: SystemPath) async throws(TreeError) -> DirectoryNames {
         try await calls.run { call in
             try call.touch(directory)
-            let (names, failure) = try Self.openDirectory(directory).listedNames(progress: call.noteProgress)
-            return DirectoryNames(
-                names.sorted { $0.bytes.lexicographicallyPrecedes($1.bytes) }
-                    .map { DirectoryNames.Name($0.bytes, isDirectory: $0.isDirectory) },
-                failure: failure.map(TreeError.init))
+            var sorter = NameSorter()
+            let failure = try Self.openDirectory(directory).list { name in
+                call.noteProgress()
+                sorter.add(DirectoryNames.Name(name.bytes, isDirectory: name.isDirectory))
+            }
+            return DirectoryNames(sorter.sorted(), failure: failure.map(TreeError.init))
         }
     }
 

@@ -3,40 +3,90 @@ import QuloudCrypto
 
 extension SQLiteOwnerCatalog: FileCache {
     private static let columns = """
-        name, device, inode, size, modified_seconds, modified_nanoseconds, changed_seconds, changed_nanoseconds, links,
-        content
+        name, device, inode, size, modified_seconds, modified_nanoseconds, changed_seconds, changed_nanoseconds, links
         """
     /// Bytes in a row of `file_pages` or `file_contents`.
-    private static let partSize = 64 << 10
+    private static let partSize = CachedFile.partSize
 
-    package func cached(in directory: SystemPath) throws(CatalogError) -> [CachedFile] {
+    package func cached(in directory: SystemPath, from name: [UInt8], limit: Int) throws(CatalogError) -> [CachedFile] {
         try read { (database) throws(DatabaseError) in
             guard let key = try DirectoryKeys.find(directory, in: database) else { return [] }
             return try database.rows(
-                "SELECT \(Self.columns), database FROM files WHERE directory = ? ORDER BY name", .integer(key)
+                """
+                SELECT \(Self.columns), CASE WHEN length(content) <= ? THEN content END, database FROM files
+                WHERE directory = ? AND name >= ? ORDER BY name LIMIT ?
+                """, .integer(CachedFile.listedSizeMax), .integer(key), .blob(name), .integer(max(limit, 0))
             ) { (row) throws(DatabaseError) in
-                let stamp = FileStamp(
-                    device: row.bits(1), inode: row.bits(2), size: row.integer(3), modifiedSeconds: row.integer(4),
-                    modifiedNanoseconds: try row.number(5), changedSeconds: row.integer(6),
-                    changedNanoseconds: try row.number(7), links: try row.number(8))
-                var content = row.bytes(9)
-                if content.count == Self.partSize { content += try Self.rest(of: row.bytes(0), in: key, database) }
-                var file = CachedFile(name: row.bytes(0), stamp: stamp, content: content)
+                let content = row.isNull(9) ? nil : row.bytes(9)
+                var file = CachedFile(name: row.bytes(0), stamp: try Self.stamp(in: row), content: content ?? [])
+                file.isContinued = content == nil
                 file.database = row.isNull(10) ? nil : try row.bytes32(10)
                 return file
             }
         }
     }
 
-    private static func rest(
-        of name: [UInt8], in directory: Int64, _ database: Database
-    ) throws(DatabaseError) -> [UInt8] {
-        var rest: [UInt8] = []
-        _ = try database.rows(
-            "SELECT content FROM file_contents WHERE directory = ? AND name = ? ORDER BY start", .integer(directory),
-            .blob(name)
-        ) { rest += $0.bytes(0) }
-        return rest
+    private static func stamp(in row: Row) throws(DatabaseError) -> FileStamp {
+        FileStamp(
+            device: row.bits(1), inode: row.bits(2), size: row.integer(3), modifiedSeconds: row.integer(4),
+            modifiedNanoseconds: try row.number(5), changedSeconds: row.integer(6),
+            changedNanoseconds: try row.number(7), links: try row.number(8))
+    }
+
+    package func content(
+        of file: CachedFile, in directory: SystemPath, from offset: Int
+    ) throws(CatalogError) -> [UInt8]? {
+        let part = try read { (database) throws(DatabaseError) -> [UInt8]? in
+            guard let key = try DirectoryKeys.find(directory, in: database) else { return nil }
+            let row = "FROM files WHERE directory = ? AND name = ?"
+            let stamp = try database.first("SELECT \(Self.columns) \(row)", .integer(key), .blob(file.name)) {
+                (row) throws(DatabaseError) in try Self.stamp(in: row)
+            }
+            guard stamp == file.stamp else { return nil }
+            guard offset > 0 else {
+                return try database.first("SELECT content \(row)", .integer(key), .blob(file.name)) { $0.bytes(0) }
+            }
+            return try database.first(
+                "SELECT content FROM file_contents WHERE directory = ? AND name = ? AND start = ?", .integer(key),
+                .blob(file.name), .integer(offset)
+            ) { $0.bytes(0) } ?? []
+        }
+        guard let whole = part, whole.count > Self.partSize else { return part }
+        return try split(whole, of: file.name, in: directory)
+    }
+
+    /// Format 4 has all content in one row. It is read whole once, and kept in parts from then on.
+    /// - Returns: the first part.
+    private func split(_ content: [UInt8], of name: [UInt8], in directory: SystemPath) throws(CatalogError) -> [UInt8] {
+        let first = Array(content.prefix(Self.partSize))
+        try write { (database) throws(DatabaseError) in
+            var directories = DirectoryKeys(database)
+            let key = try directories.key(of: directory)
+            try database.run(
+                "UPDATE files SET content = ? WHERE directory = ? AND name = ?", .blob(first), .integer(key),
+                .blob(name))
+            try Self.keep(content.dropFirst(Self.partSize), as: .contents, of: name, in: key, database)
+        }
+        return first
+    }
+
+    package func stage(
+        _ part: [UInt8], at offset: Int, of name: [UInt8], in directory: SystemPath
+    ) throws(CatalogError) {
+        try write { (database) throws(DatabaseError) in
+            var directories = DirectoryKeys(database)
+            let key = try directories.key(of: directory)
+            if offset == Self.partSize { try Self.forget(name, in: key, database) }
+            try database.run(
+                "INSERT OR REPLACE INTO file_contents VALUES (?, ?, ?, ?)", .integer(key), .blob(name),
+                .integer(offset), .blob(part))
+        }
+    }
+
+    private static func forget(_ name: [UInt8], in directory: Int64, _ database: Database) throws(DatabaseError) {
+        try database.run("DELETE FROM files WHERE directory = ? AND name = ?", .integer(directory), .blob(name))
+        try keep([], as: .pages, of: name, in: directory, database)
+        try keep([], as: .contents, of: name, in: directory, database)
     }
 
     package func pages(of name: [UInt8], in directory: SystemPath) throws(CatalogError) -> [UInt8] {
@@ -68,12 +118,7 @@ extension SQLiteOwnerCatalog: FileCache {
             var directories = DirectoryKeys(database)
             for change in changes where !(change.changed.isEmpty && change.removed.isEmpty) {
                 let directory = try directories.key(of: change.directory)
-                for name in change.removed {
-                    try database.run(
-                        "DELETE FROM files WHERE directory = ? AND name = ?", .integer(directory), .blob(name))
-                    try Self.keep([], as: .pages, of: name, in: directory, database)
-                    try Self.keep([], as: .contents, of: name, in: directory, database)
-                }
+                for name in change.removed { try Self.forget(name, in: directory, database) }
                 for file in change.changed { try Self.insert(file, in: directory, database) }
             }
         }
@@ -86,7 +131,7 @@ extension SQLiteOwnerCatalog: FileCache {
         // No trigger and no reference hangs on these rows, so replacing is safe.
         try database.run(
             """
-            INSERT OR REPLACE INTO files (\(columns), directory, database)
+            INSERT OR REPLACE INTO files (\(columns), content, directory, database)
             VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
             """,
             .blob(file.name), .bits(stamp.device), .bits(stamp.inode), .integer(stamp.size),
@@ -94,7 +139,9 @@ extension SQLiteOwnerCatalog: FileCache {
             .integer(stamp.changedSeconds), .integer(Int64(stamp.changedNanoseconds)), .integer(Int64(stamp.links)),
             .blob(Array(file.content.prefix(partSize))), .integer(directory),
             file.database.map { .blob($0.bytes) } ?? .null)
-        try keep(file.content.dropFirst(partSize), as: .contents, of: file.name, in: directory, database)
+        if !file.isContinued {
+            try keep(file.content.dropFirst(partSize), as: .contents, of: file.name, in: directory, database)
+        }
         try keep(file.pages[...], as: .pages, of: file.name, in: directory, database)
     }
 

@@ -9,6 +9,20 @@ extension SQLiteOwnerCatalog: ObservationCatalog {
         }
     }
 
+    package func subjects(of kind: ObservationKind) throws(CatalogError) -> [String] {
+        try read { (database) throws(DatabaseError) in
+            try database.rows("SELECT subject FROM observations WHERE kind = ?", .text(kind.rawValue)) { $0.text(0) }
+        }
+    }
+
+    package func observation(_ kind: ObservationKind, of subject: String) throws(CatalogError) -> [UInt8]? {
+        try read { (database) throws(DatabaseError) in
+            try database.first(
+                "SELECT record FROM observations WHERE kind = ? AND subject = ?", .text(kind.rawValue), .text(subject)
+            ) { $0.bytes(0) }
+        }
+    }
+
     package func keep(_ record: [UInt8]?, as kind: ObservationKind, of subject: String) throws(CatalogError) {
         try write { (database) throws(DatabaseError) in
             try database.run(

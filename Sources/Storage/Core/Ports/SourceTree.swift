@@ -59,14 +59,16 @@ package struct DirectoryNames: Sendable, Equatable {
         }
     }
 
-    package let names: [Name]
+    package let names: NameList
     /// Why there may be more.
     package let failure: TreeError?
 
-    package init(_ names: [Name], failure: TreeError? = nil) {
+    package init(_ names: NameList, failure: TreeError? = nil) {
         self.names = names
         self.failure = failure
     }
+
+    package init(_ names: [Name], failure: TreeError? = nil) { self.init(NameList(names), failure: failure) }
 }
 
 /// An open file of the owner's. Closed when released.

@@ -37,16 +37,9 @@ package struct Estimate: Sendable {
         look.deciding = { pattern, _ in effective.withLock { _ = $0.insert(pattern) } }
         var result = EstimateResult()
         var volumes = VolumeTable()
-        var lastFolder: SystemPath?
-        var known: [[UInt8]: CachedFile] = [:]
         try await look.run { folder, entries in
             volumes = await volumes.including(entries, in: folder, of: tree)
-            // Named files come one at a time.
-            if folder != lastFolder {
-                lastFolder = folder
-                known = Dictionary(
-                    try await context.catalog.cached(in: folder).map { ($0.name, $0) }, uniquingKeysWith: { $1 })
-            }
+            let known = try await context.catalog.cached(entries.map(\.name), in: folder)
             for entry in entries {
                 if entry.kind == .directory { result.directories += 1 }
                 guard entry.kind == .file else { continue }

@@ -32,9 +32,6 @@ package struct ExtraEntries: Sendable {
     private let mounts: Set<SystemPath>
     private let isSelected: @Sendable (TreePath, _ isFolder: Bool) -> Bool
 
-    /// Entries of a folder that are looked at together.
-    private static let pageSize = 2000
-
     /// What the snapshot has under the name of a folder in the target.
     private enum Counterpart {
         case folder
@@ -91,8 +88,8 @@ package struct ExtraEntries: Sendable {
         let tag = listed.names.filter { $0.bytes == LeftOut.tag }
         var saved = try await SavedFolder(folder, isSaved: counterpart == .folder, in: snapshot, of: browser)
         let before = counts.spared
-        for start in stride(from: 0, to: listed.names.count, by: Self.pageSize) {
-            let page = Array(listed.names.dropFirst(start).prefix(Self.pageSize))
+        for number in 0..<listed.names.pageCount where !listed.names.isEmpty {
+            let page = listed.names.page(number)
             var wanted = await today.kept(page + tag, in: place, of: tree)
             if let recorded { wanted.formIntersection(await recorded.kept(page + tag, in: place, of: tree)) }
             wanted.subtract(ownNames)

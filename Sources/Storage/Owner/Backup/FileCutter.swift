@@ -35,6 +35,16 @@ struct FileCutter {
     ///   - ranges: of the file, ascending.
     mutating func take(_ bytes: [UInt8], of ranges: [Range<Int64>]) {
         rest = bytes[...]
+        note(ranges)
+    }
+
+    /// Takes bytes that follow `rest`, and lie at `offset` in the file.
+    mutating func append(_ bytes: [UInt8], at offset: Int64) {
+        if rest.isEmpty { rest = bytes[...] } else { rest += bytes }
+        note([offset..<offset + Int64(bytes.count)])
+    }
+
+    private mutating func note(_ ranges: [Range<Int64>]) {
         for range in ranges {
             if let last = pieces.last, last.offset + Int64(last.length) == range.lowerBound {
                 pieces[pieces.count - 1].length += range.count

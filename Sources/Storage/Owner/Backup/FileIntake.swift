@@ -3,6 +3,8 @@ import QuloudCrypto
 
 /// What was read of one file.
 struct TakenFile: Sendable {
+    var spooled: SpooledSegments?
+    /// Those after the spooled ones.
     let runs: [PendingSegment]
     let size: Int64
     let attributes: EntryAttributes
@@ -20,17 +22,19 @@ struct TakenFile: Sendable {
 
 /// The end of a slice, which may come while a large file is read.
 struct FileBreak: Sendable {
-    /// What an earlier backup has read of the file as it was listed.
-    var earlier: [Segment] = []
+    /// Has what an earlier backup has read of the file as it was listed.
+    var spool: SegmentSpool
     let isDue: @Sendable () -> Bool
-    /// Gets the runs since the last break, at their places among all runs, and the stamp that they belong to.
-    let take: @Sendable (ArraySlice<PendingSegment>, FileStamp?) async throws -> Void
+    /// Ends the slice. The runs so far must be saved, or a prune could take their chunks.
+    let take: @Sendable () async throws -> Void
 }
 
 /// Reads files for a backup, so that content and attributes are those of one moment, or the change is told.
 struct FileIntake: Sendable {
     /// Bytes read of a large file at a time: what the cutter leaves over is copied once for each.
     static let readSize = 2 << 20
+    /// Shorter ranges of a sparse file are appended to what is left over instead, which spares that copy.
+    private static let shortRangeMax = 256 << 10
 
     let tree: any SourceTree
     let stage: SealingStage
@@ -48,12 +52,14 @@ struct FileIntake: Sendable {
         var (attributes, note) = (entry.attributes, String?.none)
         if file.stamp != entry.stamp { (attributes, note) = try await file.attributes() }
         let content = try await content(
-            of: file, at: path, after: file.stamp == entry.stamp ? breaks.earlier : [], breaks)
+            of: file, at: path, into: file.stamp == entry.stamp ? breaks.spool : breaks.spool.restarted, breaks)
+        let (spooled, runs) = (content.spool.spooled, content.spool.runs)
         let now = try await file.currentStamp()
         // Some file systems state sizes that were never true.
         let size = content.endsEarly ? content.end : max(content.end, file.stamp.size)
         guard now != file.stamp else {
-            return TakenFile(runs: content.runs, size: size, attributes: attributes, stamp: file.stamp, note: note)
+            return TakenFile(
+                spooled: spooled, runs: runs, size: size, attributes: attributes, stamp: file.stamp, note: note)
         }
         var comparison = ContentComparison(file)
         // A new link or attribute moves only the change time.
@@ -61,28 +67,33 @@ struct FileIntake: Sendable {
             (now.size, now.modifiedSeconds, now.modifiedNanoseconds)
             == (file.stamp.size, file.stamp.modifiedSeconds, file.stamp.modifiedNanoseconds)
         let mayBeWhole = now.size > file.stamp.size || isUnwritten
-        let isPrefix = mayBeWhole && !content.endsEarly ? try await has(content.runs, &comparison) : false
+        let isPrefix = mayBeWhole && !content.endsEarly ? try await has(content.spool, &comparison) : false
         // What was cut off while it was read is not made up for with zeros.
         let end = min(size, now.size)
         let hasFinalHole = await comparison.data(from: content.end, upTo: end).isEmpty
         return TakenFile(
-            runs: content.runs, size: hasFinalHole ? max(content.end, end) : content.end, attributes: attributes,
+            spooled: spooled, runs: runs, size: hasFinalHole ? max(content.end, end) : content.end,
+            attributes: attributes,
             stamp: nil, note: note, isTorn: !isPrefix || !hasFinalHole)
     }
 
     /// Whether the file still has all that was read. Then it has at most grown, and the copy is a true state of it.
-    private func has(_ runs: [PendingSegment], _ comparison: inout ContentComparison) async throws -> Bool {
-        for run in runs {
-            let segment = try await run.settled()
-            guard await comparison.data(upTo: segment.fileOffset, thenAt: segment.range.upperBound).isEmpty,
-                await comparison.has(segment)
-            else { return false }
+    private func has(_ spool: SegmentSpool, _ comparison: inout ContentComparison) async throws -> Bool {
+        var tail: [Segment] = []
+        for run in spool.runs { tail.append(try await run.settled()) }
+        var reader = SegmentReader(spool.spooled, tail: tail)
+        while case let segments = try await reader.next(ManifestRecord.segmentsMax), !segments.isEmpty {
+            for segment in segments {
+                guard await comparison.data(upTo: segment.fileOffset, thenAt: segment.range.upperBound).isEmpty,
+                    await comparison.has(segment)
+                else { return false }
+            }
         }
         return true
     }
 
     private struct Content {
-        var runs: [PendingSegment] = []
+        var spool: SegmentSpool
         /// Behind the last byte that was read.
         var end: Int64 = 0
         /// There was less than the size said.
@@ -90,12 +101,11 @@ struct FileIntake: Sendable {
     }
 
     private func content(
-        of file: any AttributedSourceFile, at path: SystemPath, after earlier: [Segment], _ breaks: FileBreak
+        of file: any AttributedSourceFile, at path: SystemPath, into spool: SegmentSpool, _ breaks: FileBreak
     ) async throws -> Content {
         var cutting = FileCutter(cutter, path: path)
-        var content = Content(runs: earlier.map(PendingSegment.init), end: earlier.last?.range.upperBound ?? 0)
-        var saved = earlier.count
-        let skipped = earlier.reduce(0) { $0 + Int64($1.length) }
+        var content = Content(spool: spool, end: spool.savedEnd)
+        let skipped = spool.bytes
         if skipped > 0 {
             progress.update {
                 $0.bytes += skipped
@@ -108,24 +118,27 @@ struct FileIntake: Sendable {
             var offset = max(range.lowerBound, content.end)
             while offset < range.upperBound {
                 let count = Int(min(range.upperBound - offset, Int64(Self.readSize)))
-                let rest = cutting.rest
-                let bytes = try await file.read(at: offset, count: count, behind: rest)
-                let read = bytes.count - rest.count
+                let isShort = count < Self.shortRangeMax
+                let head = isShort ? [] : cutting.rest
+                let bytes = try await file.read(at: offset, count: count, behind: head)
+                let read = bytes.count - head.count
                 if read == 0 {
                     content.endsEarly = file.stamp.size > 0
                     break
                 }
-                cutting.take(bytes, at: offset)
+                if isShort { cutting.append(bytes, at: offset) } else { cutting.take(bytes, at: offset) }
                 offset += Int64(read)
                 content.end = max(content.end, offset)
                 self.count(read)
-                for cut in cutting.cuts(isEnd: false) { try await submit(cut, into: &content.runs) }
+                let cuts = cutting.cuts(isEnd: false)
+                for cut in cuts { try await submit(cut, into: &content.spool.runs) }
+                if !cuts.isEmpty { try await content.spool.trim() }
                 guard breaks.isDue() else { continue }
-                try await breaks.take(content.runs[saved...], file.stamp)
-                saved = content.runs.count
+                try await content.spool.save()
+                try await breaks.take()
             }
         }
-        for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &content.runs) }
+        for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &content.spool.runs) }
         return content
     }
 

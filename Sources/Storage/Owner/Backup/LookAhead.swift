@@ -29,8 +29,8 @@ struct LookAhead: Sendable {
     }
 
     /// - Parameters:
-    ///   - wait: before each folder.
-    ///   - take: gets what is in a folder, each file and folder once, however many names it has.
+    ///   - wait: before each page of a folder.
+    ///   - take: gets what is in a page of a folder, in order; each file and folder once, however many names it has.
     func run(
         wait: () async throws -> Void = {}, _ take: (SystemPath, [SourceEntry]) async throws -> Void
     ) async throws {
@@ -53,20 +53,28 @@ struct LookAhead: Sendable {
         while let folder = folders.popLast() {
             try await wait()
             try Task.checkCancellation()
-            try await take(folder.system, fresh(await entries(of: folder), in: folder, &seen, &folders))
+            let names = await names(in: folder)
+            for number in 0..<names.pageCount {
+                if number > 0 { try await wait() }
+                try Task.checkCancellation()
+                let entries = await entries(names.page(number), in: folder)
+                try await take(folder.system, fresh(entries, in: folder, &seen, &folders))
+            }
         }
         try Task.checkCancellation()
     }
 
-    private func entries(of folder: Folder) async -> [SourceEntry] {
-        guard let found = try? await tree.names(in: folder.system) else { return [] }
+    private func names(in folder: Folder) async -> NameList {
+        guard let found = try? await tree.names(in: folder.system) else { return NameList() }
         let own = await exceptions.own.names(among: found.names, in: folder.system, of: tree)
         let listed =
             named.contains(folder.system)
             ? found.names : await exceptions.leavesOut.kept(found.names, in: folder.system, of: tree)
-        let names = listed.filter {
-            !own.contains($0.bytes) && isKept($0.bytes, isDirectory: $0.isDirectory, in: folder)
-        }
+        return own.isEmpty ? listed : listed.keeping { !own.contains($0.bytes) }
+    }
+
+    private func entries(_ page: [DirectoryNames.Name], in folder: Folder) async -> [SourceEntry] {
+        let names = page.filter { isKept($0.bytes, isDirectory: $0.isDirectory, in: folder) }
         guard !names.isEmpty, let looked = try? await tree.entries(names.map(\.bytes), in: folder.system) else {
             return []
         }

@@ -39,16 +39,16 @@ struct OwnData: Sendable {
     /// The names in `directory` that are own data seen through a view. A union such as mergerfs may show a user's files
     /// beside them, so the directory is not excluded as a whole.
     func names(
-        among listed: [DirectoryNames.Name], in directory: SystemPath, of tree: any SourceTree
+        among listed: NameList, in directory: SystemPath, of tree: any SourceTree
     ) async -> Set<[UInt8]> {
         var own = Set(stalled.filter { TreeWalk.parent(of: $0) == directory }.map(TreeWalk.name))
         for folder in folders where listed.count > folder.names.count / 2 {
-            let shared = listed.map(\.bytes).filter(folder.names.contains)
+            let shared = Array(listed.lazy.map(\.bytes).filter(folder.names.contains))
             guard shared.count > folder.names.count / 2, await isView(directory, of: folder, shared, in: tree) else {
                 continue
             }
             let current = (try? await tree.names(in: folder.path))?.names.map(\.bytes) ?? []
-            own.formUnion(folder.names.union(current).intersection(listed.map(\.bytes)))
+            own.formUnion(folder.names.union(current).intersection(listed.lazy.map(\.bytes)))
         }
         return own
     }

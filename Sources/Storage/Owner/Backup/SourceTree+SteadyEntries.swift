@@ -15,9 +15,9 @@ extension SourceTree {
         var looked = try await entries(names, in: directory)
         var open = Array(looked.indices)
         for looksLeft in (0...10).reversed() {
-            open = open.filter { if case .failure(let error) = looked[$0] { error.kind == .vanished } else { false } }
+            open = open.filter { looked[$0].hasVanished }
             guard !open.isEmpty, let again = try? await self.names(in: directory) else { return looked }
-            let listed = Set(again.names.map(\.bytes))
+            let listed = Set(open.map { names[$0] }).intersection(again.names.lazy.map(\.bytes))
             open = open.filter { listed.contains(names[$0]) }
             guard looksLeft > 0, !open.isEmpty, let found = try? await entries(open.map { names[$0] }, in: directory)
             else { break }
@@ -28,4 +28,21 @@ extension SourceTree {
         }
         return looked
     }
+
+    /// Like `steadyEntries`, but without listing the directory: what has vanished is only looked at again.
+    func patientEntries(
+        _ names: [[UInt8]], in directory: SystemPath
+    ) async throws(TreeError) -> [Result<SourceEntry, TreeError>] {
+        var looked = try await entries(names, in: directory)
+        for _ in 0..<3 {
+            let open = looked.indices.filter { looked[$0].hasVanished }
+            guard !open.isEmpty, let found = try? await entries(open.map { names[$0] }, in: directory) else { break }
+            for (place, result) in zip(open, found) { looked[place] = result }
+        }
+        return looked
+    }
+}
+
+extension Result where Failure == TreeError {
+    var hasVanished: Bool { if case .failure(let error) = self { error.kind == .vanished } else { false } }
 }

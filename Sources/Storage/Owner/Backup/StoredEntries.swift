@@ -21,6 +21,9 @@ struct StoredEntries {
                 var segments: [Segment] = []
                 for run in pending where run.slot.current != nil { segments.append(try await run.settled()) }
                 isWhole = try await isStored(segments) && segments.count == pending.count
+            case .spooled(let path, _, let length, let spooled, let pending, _):
+                (last, size) = (path, length)
+                isWhole = try await Self.areStored(spooled, pending, isStored)
             case .cached(let path, _, let length, let segments):
                 (last, size) = (path, length)
                 isWhole = try await isStored(segments)
@@ -42,5 +45,17 @@ struct StoredEntries {
             }
         }
         edge = edge ?? last
+    }
+
+    private static func areStored(
+        _ spooled: SpooledSegments, _ pending: [PendingSegment], _ isStored: ([Segment]) async throws -> Bool
+    ) async throws -> Bool {
+        for number in 0..<spooled.pageCount {
+            // The end of a slice drops the pages of the files before it.
+            guard let page = try? await spooled.page(number), try await isStored(page) else { return false }
+        }
+        var rest: [Segment] = []
+        for run in pending where run.slot.current != nil { rest.append(try await run.settled()) }
+        return try await isStored(rest) && rest.count == pending.count
     }
 }

@@ -6,19 +6,10 @@ struct WalkPlace: Sendable {
     let next: TreePath
     /// Of the entries before it.
     var counts: BackupProgress
-    /// Set if `next` is being read.
-    var file: OpenFile?
+    /// Of the last version of the database that is being read, which it may reuse.
+    var borrowed: [Segment] = []
     /// Of databases that were read ahead of the walk.
     var earlyChunks: [ChunkID] = []
-
-    struct OpenFile: Sendable {
-        /// See `FileBreak.take`.
-        let runs: ArraySlice<PendingSegment>
-        /// nil if a later backup cannot continue it.
-        let stamp: FileStamp?
-        /// Of the file's last version, which it may reuse.
-        let borrowed: [Segment]
-    }
 }
 
 extension TreeWalk {
@@ -36,30 +27,36 @@ extension TreeWalk {
     func breaks(in file: File, borrowing borrowed: [Segment] = []) -> FileBreak {
         var before = progress.value
         before.files -= 1
-        return FileBreak { [checkpoints] in
+        let place = WalkPlace(
+            next: file.walkStart ?? file.path, counts: file.walkStart == nil ? before : BackupProgress(),
+            borrowed: borrowed)
+        let spool = SegmentSpool(
+            for: file.path, stamp: lastingStamp(of: file), log: checkpoints.log, catalog: context.catalog)
+        return FileBreak(spool: spool) { [checkpoints] in
             checkpoints.slices.isDue
-        } take: { [before] runs, stamp in
-            if let start = file.walkStart { return try await self.endSlice(before: start, keeping: runs, borrowed) }
-            let open = WalkPlace.OpenFile(runs: runs, stamp: await self.lasting(stamp, of: file), borrowed: borrowed)
-            try await self.endSlice(at: WalkPlace(next: file.path, counts: before, file: open))
+        } take: {
+            try await self.endSlice(at: place)
         }
     }
 
-    /// The start of the file, if an interrupted backup has stored it and the file has not changed since.
-    func earlierProgress(in file: File) async throws -> [Segment] {
-        guard exceptions.usesCache, !exceptions.forcesReading, !exceptions.suspects.contains(file.system),
-            let earlier = await checkpoints.log.takeProgress(in: file.path),
-            volumes[file.entry.stamp].isUnchanged(file.entry.stamp, since: earlier.stamp)
-        else { return [] }
-        return try await areStored(earlier.segments) ? earlier.segments : []
+    /// Adds the start of the file, as far as an interrupted backup has stored it and the file has not changed since.
+    func resume(_ file: File, in spool: inout SegmentSpool) async throws {
+        guard exceptions.usesCache, !exceptions.forcesReading, !exceptions.suspects.contains(file.system) else {
+            return
+        }
+        for number in 0... {
+            guard let earlier = try await checkpoints.log.progress(in: file.path, row: number),
+                let stamp = earlier.stamp, volumes[file.entry.stamp].isUnchanged(file.entry.stamp, since: stamp),
+                try await areStored(earlier.segments)
+            else { return }
+            spool.resume(with: earlier)
+        }
     }
 
     /// The stamp by which a later backup recognises what is being read.
-    private func lasting(_ stamp: FileStamp?, of file: File) -> FileStamp? {
-        guard exceptions.usesCache, let stamp, stamp == file.entry.stamp, stamp.size > 0, isSettled(stamp, of: file)
-        else {
-            return nil
-        }
+    private func lastingStamp(of file: File) -> FileStamp? {
+        let stamp = file.entry.stamp
+        guard exceptions.usesCache, stamp.size > 0, isSettled(stamp, of: file) else { return nil }
         return volumes[stamp].remembering(stamp)
     }
 }

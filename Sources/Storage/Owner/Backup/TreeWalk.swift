@@ -12,10 +12,10 @@ actor TreeWalk {
     }
 
     let context: OwnerContext
-    private let tree: any SourceTree
+    let tree: any SourceTree
     let manifest: ManifestWriter
     let progress: ProgressMeter<BackupProgress>
-    private let note: @Sendable (Note) -> Void
+    let note: @Sendable (Note) -> Void
     let exceptions: Exceptions
     let checkpoints: Checkpoints
     let bundle: BundleBuilder
@@ -35,11 +35,9 @@ actor TreeWalk {
     var newVersions: [SavedDatabase] = []
     /// Databases that were read ahead of the walk, until it comes to them.
     var early: [SystemPath: EarlyFile] = [:]
-    /// Of the one that is being read.
-    var openEarlyChunks: Set<ChunkID> = []
-    private(set) var facts = SourceFacts()
+    var facts = SourceFacts()
     private(set) var annex = ManifestAnnex()
-    private(set) var exclusions: ExclusionRecorder
+    var exclusions: ExclusionRecorder
     /// Regular files, under each of their names.
     private var filesSeen = 0
     /// A long list comes from a program such as `find`, and names empty folders and devices without meaning their content.
@@ -54,7 +52,7 @@ actor TreeWalk {
     /// Those of them that the walk has not come to yet.
     private var unreached: Set<SystemPath> = []
     /// Patterns that decided something, by number.
-    private var effective: Set<Int> = []
+    var effective: Set<Int> = []
 
     init(
         _ context: OwnerContext, tree: any SourceTree, stage: SealingStage, manifest: ManifestWriter,
@@ -121,7 +119,8 @@ actor TreeWalk {
         guard let first = roots.first else { return }
         await announceParents(of: first.path)
         let folder = Folder(path: parent, system: Self.system(parent), root: nil, device: first.entry.stamp.device)
-        try await visit(Listing(entries: roots.map(\.entry)), in: folder, seenAt: beganAt)
+        var state = FolderState()
+        try await visit(Listing(entries: roots.map(\.entry)), in: folder, seenAt: beganAt, &state)
     }
 
     /// Notes a named path that gave no file.
@@ -150,171 +149,13 @@ actor TreeWalk {
         }
     }
 
-    // MARK: Directories
-
-    private struct Folder {
-        let path: TreePath
-        let system: SystemPath
-        /// The named folder that all of it belongs to; nil for the folder above the roots.
-        let root: SystemPath?
-        /// Of the file system that the walk stays on, if it is to stay on one.
-        let device: UInt64
-    }
-
-    /// What is to be saved of a directory.
-    private struct Listing {
-        /// In the order of their names.
-        var entries: [SourceEntry] = []
-        /// All names that are not excluded; nil if the directory was not listed.
-        var names: Set<[UInt8]>?
-        /// Directories among the entries that are entered only for the named paths below them.
-        var passages: Set<[UInt8]> = []
-    }
-
-    private func visitDirectory(
-        _ entry: SourceEntry, path: TreePath, system: SystemPath, in parent: Folder, isPassage: Bool
-    ) async throws {
-        items.append(Item(content: .record(.directory(path, entry.attributes))))
-        progress.update { $0.directories += 1 }
-        let device = named.contains(system) ? entry.stamp.device : parent.device
-        let folder = Folder(path: path, system: system, root: parent.root ?? system, device: device)
-        let isBeyond = !isPassage && context.settings.oneFileSystem && entry.stamp.device != device
-        if isBeyond {
-            let text =
-                "not backed up: one_file_system is set, and this is a mount or a btrfs subvolume; "
-                + "add it to the paths, or exclude it"
-            note(Note(.mountSkipped, subject: Self.text(system), text))
-            facts.add(SourceWarning(.mountSkipped, at: path))
-        }
-        let seenAt = context.time.now
-        let listing = await addingNamed(to: isPassage || isBeyond ? Listing() : list(folder, was: entry), in: folder)
-        if let server = listing.names.flatMap(LiveServer.name) {
-            facts.add(SourceWarning(.liveServer, at: path, detail: server))
-        }
-        if listing.names == nil { exclusions.skip(system) }
-        if listing.names?.isEmpty == true, await isOmittedSubvolume(entry, at: system) {
-            exclusions.skip(system)
-            facts.add(SourceWarning(.subvolume, at: path))
-        } else if listing.names?.isEmpty == true, exceptions.omittedMounts.contains(system) {
-            exclusions.skip(system)
-            facts.add(SourceWarning(.subvolume, at: path, detail: "it is a mount point"))
-        }
-        if listing.names != nil || !listing.entries.isEmpty { try await visit(listing, in: folder, seenAt: seenAt) }
-    }
-
-    /// btrfs gives such a folder the inode number 2, which no other entry has there.
-    private func isOmittedSubvolume(_ entry: SourceEntry, at system: SystemPath) async -> Bool {
-        guard entry.stamp.inode == 2 else { return false }
-        return (try? await tree.volume(at: system))?.hasSubvolumes == true
-    }
-
-    /// Every named path is saved, whatever kept the walk from it: a pattern, a cache tag, a mount, an unreadable folder.
-    private func addingNamed(to listing: Listing, in folder: Folder) async -> Listing {
-        let ways = named.ways(from: folder.system)
-        guard !ways.isEmpty else { return listing }
-        var listing = listing
-        for name in ways.subtracting(listing.entries.map(\.name)).sorted(by: { $0.lexicographicallyPrecedes($1) }) {
-            let system = Self.join(folder.system, name)
-            let isNamed = named.contains(system)
-            // What stays unreached is reported at the end.
-            guard let entry = try? await tree.entry(at: system), isNamed || entry.kind == .directory else { continue }
-            listing.entries.append(entry)
-            listing.names?.insert(name)
-            if !isNamed { listing.passages.insert(name) }
-        }
-        listing.entries.sort { $0.name.lexicographicallyPrecedes($1.name) }
-        return listing
-    }
-
-    private func list(_ folder: Folder, was entry: SourceEntry) async -> Listing {
-        do throws(TreeError) {
-            let found = try await tree.names(in: folder.system)
-            // What could be listed is saved all the same.
-            if let failure = found.failure { report(folder.system, failure, in: folder) }
-            let names = await kept(found.names, in: folder)
-            guard !names.isEmpty else { return Listing(names: []) }
-            let looked = try await tree.steadyEntries(names.map(\.bytes), in: folder.system)
-            return Listing(entries: entries(names, looked, in: folder), names: Set(names.map(\.bytes)))
-        } catch {
-            // Programs delete their temporary folders, and make them anew.
-            if error.kind == .vanished, !named.contains(folder.system),
-                (try? await tree.entry(at: folder.system))?.stamp != entry.stamp
-            {
-                return Listing()
-            }
-            report(folder.system, error, in: folder)
-            return Listing()
-        }
-    }
-
-    /// The names that are worth a look.
-    private func kept(_ all: [DirectoryNames.Name], in folder: Folder) async -> [DirectoryNames.Name] {
-        var names =
-            named.contains(folder.system) ? all : await exceptions.leavesOut.kept(all, in: folder.system, of: tree)
-        if names.count < all.count { progress.update { $0.excluded += all.count - names.count } }
-        let own = await exceptions.own.names(among: all, in: folder.system, of: tree)
-        if !own.isEmpty {
-            note(Note(.fileLeftOut, subject: Self.text(folder.system), "excluded: this node's own data"))
-            names.removeAll { own.contains($0.bytes) }
-            for name in all.map(\.bytes) where own.contains(name) { exclusions.skip(Self.join(folder.system, name)) }
-        }
-        guard !exceptions.rules.isEmpty else { return names }
-        return names.filter { isKept(Self.join(folder.system, $0.bytes), in: folder, isDirectory: $0.isDirectory) }
-    }
-
-    /// What can be backed up of what was looked at; the rest is reported.
-    private func entries(
-        _ names: [DirectoryNames.Name], _ looked: [Result<SourceEntry, TreeError>], in folder: Folder
-    ) -> [SourceEntry] {
-        var entries: [SourceEntry] = []
-        for (name, result) in zip(names, looked) {
-            let system = Self.join(folder.system, name.bytes)
-            switch result {
-            case .success(let entry):
-                // Names alone did not say whether a pattern for directories matters.
-                let isDirectory = entry.kind == .directory
-                if name.isDirectory == nil, !isKept(system, in: folder, isDirectory: isDirectory) { continue }
-                if !exceptions.leavesOut.takes(entry), !named.contains(system) {
-                    exclusions.skip(large: system)
-                    progress.update { $0.excluded += 1 }
-                    continue
-                }
-                if RestoreLeftover.includes(entry), !named.contains(system) {
-                    note(
-                        Note(.fileLeftOut, subject: Self.text(system), "excluded: leftover from an interrupted restore")
-                    )
-                } else if RestoreLeftover.isAside(entry), !named.contains(system) {
-                    progress.update { $0.excluded += 1 }
-                } else if exceptions.own.contains(entry) {
-                    exclusions.skip(system)
-                    note(Note(.fileLeftOut, subject: Self.text(system), "excluded: this node's own data"))
-                } else {
-                    entries.append(entry)
-                }
-            // What was removed meanwhile is nobody's loss.
-            case .failure(let error) where error.kind == .vanished: break
-            case .failure(let error): report(system, error, in: folder)
-            }
-        }
-        return entries
-    }
-
-    /// Excludes are applied before anything is looked at.
-    private func isKept(_ system: SystemPath, in folder: Folder, isDirectory: Bool?) -> Bool {
-        let (verdict, pattern) = exceptions.rules.verdict(
-            on: system, in: folder.root ?? system, isDirectory: isDirectory)
-        if let pattern { effective.insert(pattern) }
-        if verdict == .leaveOut { progress.update { $0.excluded += 1 } }
-        return verdict != .leaveOut
-    }
-
     // MARK: Entries
 
     /// Entries of one directory, in order.
     /// - Parameter seenAt: before they were looked at.
-    private func visit(_ listing: Listing, in folder: Folder, seenAt: Timestamp) async throws {
+    func visit(_ listing: Listing, in folder: Folder, seenAt: Timestamp, _ state: inout FolderState) async throws {
         let entries = listing.entries
-        let cached = try await cachedFiles(in: folder.system, listed: listing.names)
+        let cached = try await cachedFiles(of: listing, in: folder.system)
         volumes = await volumes.including(entries, in: folder.system, of: tree)
         let unchanged = entries.indices.filter {
             exceptions.isUnchanged(entries[$0], in: folder.system, cached[entries[$0].name], on: volumes)
@@ -324,9 +165,9 @@ actor TreeWalk {
             tree: tree, directory: folder.system, entries: entries, sizeMax: context.settings.chunkSizes.bundled,
             unchanged: Set(unchanged))
         let hasNamed = !named.ways(from: folder.system).isEmpty
-        let companions = DatabaseCompanions(exceptions.copiesDatabases && context.databases != nil ? entries : [])
-        // Databases whose companions are in them.
-        var complete: Set<[UInt8]> = []
+        let companions = DatabaseCompanions(
+            exceptions.copiesDatabases && context.databases != nil ? entries : []
+        ) { [last = state.lastCompanions] in last[$0].map { !listing.reaches($0) } ?? false }
         for (index, entry) in entries.enumerated() {
             try Task.checkCancellation()
             let system = Self.join(folder.system, entry.name)
@@ -349,7 +190,7 @@ actor TreeWalk {
                 try await visitDirectory(entry, path: path, system: system, in: folder, isPassage: isPassage)
             case .file:
                 filesSeen += 1
-                if let database = DatabaseCompanions.database(of: entry.name), complete.contains(database) {
+                if let database = DatabaseCompanions.database(of: entry.name), state.complete.contains(database) {
                     progress.update { $0.countedBytes -= entry.stamp.size }
                     continue
                 }
@@ -359,10 +200,10 @@ actor TreeWalk {
                 var isDatabase = try await arrive(at: file) { await contents.content(at: index) }
                 guard companions.isInUse(entry.name) else { continue }
                 if isDatabase == nil { isDatabase = await intake.isDatabase(at: system) }
-                if isDatabase == true { complete.insert(entry.name) }
+                if isDatabase == true { state.complete.insert(entry.name) }
             }
             if folder.root == nil, filesSeen == filesBefore { judge(barren: entry, at: path) }
-            if items.count >= 128 { try await flush(all: false) }
+            if items.count >= 128 || items.last?.weight ?? 0 > 16 { try await flush(all: false) }
         }
     }
 
@@ -392,12 +233,7 @@ actor TreeWalk {
         note(Note(.fileUnread, subject: Self.text(path), text))
     }
 
-    private func report(_ path: SystemPath, _ error: TreeError, in folder: Folder) {
-        facts.unlisted.insert(folder.path)
-        report(path, error.description)
-    }
-
-    private static func text(_ path: SystemPath) -> String {
+    static func text(_ path: SystemPath) -> String {
         path.isEmpty ? "/" : PathText.text(path)
     }
 

@@ -1,35 +1,6 @@
 import QuloudCore
 import QuloudCrypto
 
-/// A run of a file's bytes whose chunk may not be sealed yet.
-package struct PendingSegment: Sendable {
-    package let fileOffset: Int64
-    package let length: Int
-    package let slot: ChunkSlot
-    package let chunkOffset: Int
-    /// SHA-256 of these bytes; `nil` when they are the whole chunk, which knows it.
-    package let digest: Bytes32?
-
-    package init(fileOffset: Int64, length: Int, slot: ChunkSlot, chunkOffset: Int, digest: Bytes32?) {
-        (self.fileOffset, self.length, self.slot) = (fileOffset, length, slot)
-        (self.chunkOffset, self.digest) = (chunkOffset, digest)
-    }
-
-    init(_ settled: Segment) {
-        self.init(
-            fileOffset: settled.fileOffset, length: settled.length, slot: ChunkSlot(settled: settled.chunk),
-            chunkOffset: settled.chunkOffset, digest: settled.digest)
-    }
-
-    /// Waits until its chunk is sealed.
-    func settled() async throws -> Segment {
-        let chunk = try await slot.value()
-        return Segment(
-            fileOffset: fileOffset, length: length, chunk: chunk.ref, chunkOffset: chunkOffset,
-            digest: digest ?? chunk.digest)
-    }
-}
-
 /// Puts the manifest together in the order of the walk. Entries wait for their chunks to be sealed; what is ready is cut
 /// by content, like any data, so that unchanged parts of the tree share their chunks with the snapshot before. Each cut lies
 /// between two records.
@@ -38,6 +9,8 @@ package actor ManifestWriter {
         package enum Content: Sendable {
             case record(ManifestRecord)
             case file(TreePath, EntryAttributes, size: Int64, [PendingSegment], cache: CacheTarget?)
+            /// A file with too many segments for memory: the spooled ones, and then the others.
+            case spooled(TreePath, EntryAttributes, size: Int64, SpooledSegments, [PendingSegment], cache: CacheTarget?)
             /// More content of the last file.
             case more([PendingSegment])
             /// An unchanged file, with the content the cache has of it.
@@ -46,6 +19,18 @@ package actor ManifestWriter {
         package let content: Content
 
         package init(content: Content) { self.content = content }
+
+        /// The segments that it keeps in memory.
+        var segmentCount: Int {
+            switch content {
+            case .file(_, _, _, let runs, _), .spooled(_, _, _, _, let runs, _), .more(let runs): runs.count
+            case .cached(_, _, _, let segments): segments.count
+            case .record: 0
+            }
+        }
+
+        /// Its memory, in ordinary entries.
+        var weight: Int { 1 + segmentCount / 8 }
     }
 
     /// Where the cache is to remember a file once its chunks are sealed.
@@ -55,7 +40,7 @@ package actor ManifestWriter {
         let stamp: FileStamp
         var database: DatabaseTraces?
         /// What the file had when it last had this stamp.
-        var former: [Segment]?
+        var former: CachedFile?
     }
 
     /// The records that are written so far.
@@ -80,7 +65,10 @@ package actor ManifestWriter {
     private let cutter: Cutter
     private let isFlat: Bool
     private static let listsMax = 32
+    private static let changesMax = 2048
     private var pending: [Item] = []
+    /// The weight of the entries that wait for their chunks.
+    package private(set) var backlog = 0
     /// The first items, from which a backup that is stopped before its first checkpoint makes a partial snapshot.
     private var opening: [Item] = []
     /// How many more items and segments `opening` takes.
@@ -111,6 +99,7 @@ package actor ManifestWriter {
     package func add(_ items: [Item]) async throws {
         keepOpening(of: items)
         pending += items
+        backlog += items.reduce(0) { $0 + $1.weight }
         var ready = 0
         while ready < pending.count, Self.isReady(pending[ready]) { ready += 1 }
         try await write(ready)
@@ -128,21 +117,17 @@ package actor ManifestWriter {
     private func keepOpening(of items: [Item]) {
         for item in items where openingRoom > 0 {
             opening.append(item)
-            openingRoom -= 1
-            if case .file(_, _, _, let segments, _) = item.content { openingRoom -= segments.count }
-            if case .cached(_, _, _, let segments) = item.content { openingRoom -= segments.count }
+            openingRoom -= 1 + item.segmentCount
         }
     }
-
-    /// Entries that wait for their stream.chunks.
-    package var backlog: Int { pending.count }
 
     /// Waits until nothing is left to wait for. Every chunk of the entries must have been submitted.
     package func catchUp() async throws { try await write(pending.count) }
 
-    func forget(_ names: [[UInt8]], in directory: SystemPath) {
+    func forget(_ names: [[UInt8]], in directory: SystemPath) async throws {
         changes[directory, default: ([], [])].removed += names
         changeCount += names.count
+        if changeCount >= Self.changesMax { try await applyChanges() }
     }
 
     /// Writes what is left and returns the reference of the root chunk.
@@ -205,7 +190,8 @@ package actor ManifestWriter {
 
     private static func isReady(_ item: Item) -> Bool {
         switch item.content {
-        case .file(_, _, _, let segments, _), .more(let segments): segments.allSatisfy { $0.slot.current != nil }
+        case .file(_, _, _, let segments, _), .spooled(_, _, _, _, let segments, _), .more(let segments):
+            segments.allSatisfy { $0.slot.current != nil }
         case .record, .cached: true
         }
     }
@@ -214,6 +200,7 @@ package actor ManifestWriter {
         guard count > 0 else { return }
         let items = pending.prefix(count)
         pending.removeFirst(count)
+        backlog -= items.reduce(0) { $0 + $1.weight }
         for item in items {
             switch item.content {
             case .record(let record): try write(record)
@@ -223,12 +210,48 @@ package actor ManifestWriter {
             case .file(let path, let attributes, let size, let waiting, let target):
                 let segments = try await settled(waiting)
                 try writeFile(path, attributes, size, segments)
-                if let target { remember(target, segments) }
-                if let former = target?.former { reread.compare(former, with: segments, of: path) }
+                guard let target else { break }
+                if target.former != nil { try await compare(SegmentReader(nil, tail: segments), of: path, target) }
+                remember(target, segments)
+            case .spooled(let path, let attributes, let size, let spooled, let waiting, let target):
+                let segments = SegmentReader(spooled, tail: try await settled(waiting))
+                if let target { try await compare(segments, of: path, target) }
+                try await writeFile(path, attributes, size, streaming: segments, target)
             }
-            if stream.uncut.bytes.count >= 4 * cutter.sizeMax { try await cut(isEnd: false) }
+            if isCutDue { try await cut(isEnd: false) }
+            if changeCount >= Self.changesMax { try await applyChanges() }
         }
-        if changeCount >= 2048 { try await applyChanges() }
+    }
+
+    private var isCutDue: Bool { stream.uncut.bytes.count >= 4 * cutter.sizeMax }
+
+    /// Compares a file that was read with what it had under the same stamp.
+    private func compare(_ segments: SegmentReader, of path: TreePath, _ target: CacheTarget) async throws {
+        guard let file = target.former else { return }
+        var segments = segments
+        var former = CachedSegments(of: file, in: target.directory, catalog)
+        while let part = try await former.next() {
+            let new = try await segments.next(part.count)
+            if reread.notesDifference(between: part, and: new, of: path) { return }
+        }
+    }
+
+    /// Writes the same records as for a file in memory, and its entry in the cache beside them.
+    private func writeFile(
+        _ path: TreePath, _ attributes: EntryAttributes, _ size: Int64, streaming segments: SegmentReader,
+        _ target: CacheTarget?
+    ) async throws {
+        var segments = segments
+        var entry = target.map { CacheEntryWriter($0.name, in: $0.directory, stamp: $0.stamp, to: catalog) }
+        var record = ManifestRecord.file(
+            path, attributes, size: size, try await segments.next(ManifestRecord.segmentsMax))
+        repeat {
+            try write(record)
+            try await entry?.add(FileContent.encode(record.segments))
+            if isCutDue { try await cut(isEnd: false) }
+            record = .more(try await segments.next(ManifestRecord.segmentsMax))
+        } while !record.segments.isEmpty
+        try await entry?.commit()
     }
 
     private func settled(_ waiting: [PendingSegment]) async throws -> [Segment] {
@@ -275,7 +298,7 @@ package actor ManifestWriter {
         file.database = target.database?.digest
         file.pages = target.database?.pages.encoded ?? []
         changes[target.directory, default: ([], [])].changed.append(file)
-        changeCount += 1
+        changeCount += 1 + (file.content.count + file.pages.count) / 2048
     }
 
     private func applyChanges() async throws {
@@ -355,28 +378,5 @@ package actor ManifestWriter {
             return records[behind]
         }
         return records[behind - 1]
-    }
-}
-
-package enum ManifestError: Error, Sendable, Equatable {
-    /// More files than one snapshot can describe.
-    case tooLarge
-    case damaged
-    case newerVersion
-
-    /// Manifests are authenticated, so a version or a record that is unknown here is not damage.
-    init(_ error: any Error) {
-        if case WireError.newerVersion = error { self = .newerVersion } else { self = .damaged }
-    }
-}
-
-extension ManifestError: ExplainedError {
-    package var failure: Failure {
-        guard self != .newerVersion else { return .needsNewerVersion("the snapshot") }
-        guard self != .tooLarge else {
-            return Failure(
-                .failed, "there are too many files for one snapshot", hint: "split the backup into several sets")
-        }
-        return Failure(.failed, "the snapshot's file list is damaged", hint: "try an older snapshot")
     }
 }

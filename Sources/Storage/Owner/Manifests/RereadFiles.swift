@@ -8,14 +8,16 @@ struct RereadFiles: Sendable {
 
     private static let countMax = 1000
 
-    mutating func compare(_ former: [Segment], with segments: [Segment], of path: TreePath) {
+    /// False if there is none.
+    mutating func notesDifference(between former: [Segment], and segments: [Segment], of path: TreePath) -> Bool {
         guard let (old, new) = zip(former, segments).first(where: { $0.range != $1.range || $0.digest != $1.digest })
-        else { return }
+        else { return false }
         if old.range == new.range {
             if changed.count < Self.countMax { changed.append(path) }
         } else if rechunked.count < Self.countMax {
             rechunked.append((path, old))
         }
+        return true
     }
 
     /// Those whose content differs.

@@ -117,13 +117,20 @@ package struct Drill: Sendable {
     /// For a file that differs under the same size and mtime. Programs set an mtime back, but none can set a ctime.
     private func judge(_ file: DrillSample.File, of snapshot: Snapshot, _ result: inout DrillResult) async throws {
         let (folder, name) = (snapshot.base.appending(file.path.parent), Array(file.path.name))
-        guard let cached = try await context.catalog.cached(in: folder).first(where: { $0.name == name }),
+        guard let cached = try await context.catalog.cached([name], in: folder)[name],
             cached.database == nil, let local = try? await tree.open(snapshot.base.appending(file.path)),
-            local.stamp.promisesContent(of: cached.stamp), let segments = try? FileContent.decode(cached.content),
-            file.segments.items.allSatisfy({ segments.contains(where: $0.hasContent) })
+            local.stamp.promisesContent(of: cached.stamp)
         else { return }
+        var parts = CachedSegments(of: cached, in: folder, context.catalog)
+        var unmatched = file.segments.items
+        var segments = file.size > wholeSizeMax ? file.segments.items : []
+        while let part = try await parts.next() {
+            unmatched.removeAll { part.contains(where: $0.hasContent) }
+            if file.size <= wholeSizeMax { segments += part }
+        }
+        guard parts.isComplete, unmatched.isEmpty else { return }
         let comparison = ContentComparison(local)
-        for segment in file.size > wholeSizeMax ? file.segments.items : segments where await !comparison.has(segment) {
+        for segment in segments where await !comparison.has(segment) {
             return result.differing.append(file.path)
         }
         // The file is as it was saved, so what came back is wrong.

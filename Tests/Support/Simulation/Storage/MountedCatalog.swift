@@ -66,6 +66,14 @@ extension MountedCatalog: ObservationCatalog {
         try await look()
         return try await inner.observations(kind)
     }
+    func subjects(of kind: ObservationKind) async throws(CatalogError) -> [String] {
+        try await look()
+        return try await inner.subjects(of: kind)
+    }
+    func observation(_ kind: ObservationKind, of subject: String) async throws(CatalogError) -> [UInt8]? {
+        try await look()
+        return try await inner.observation(kind, of: subject)
+    }
     func keep(_ record: [UInt8]?, as kind: ObservationKind, of subject: String) async throws(CatalogError) {
         let inner = inner
         try await write { () async throws(CatalogError) in try await inner.keep(record, as: kind, of: subject) }
@@ -73,9 +81,21 @@ extension MountedCatalog: ObservationCatalog {
 }
 
 extension MountedCatalog: FileCache {
-    func cached(in directory: SystemPath) async throws(CatalogError) -> [CachedFile] {
+    func cached(in directory: SystemPath, from name: [UInt8], limit: Int) async throws(CatalogError) -> [CachedFile] {
         try await look()
-        return try await inner.cached(in: directory)
+        return try await inner.cached(in: directory, from: name, limit: limit)
+    }
+    func content(
+        of file: CachedFile, in directory: SystemPath, from offset: Int
+    ) async throws(CatalogError) -> [UInt8]? {
+        try await look()
+        return try await inner.content(of: file, in: directory, from: offset)
+    }
+    func stage(_ part: [UInt8], at offset: Int, of name: [UInt8], in directory: SystemPath) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in
+            try await inner.stage(part, at: offset, of: name, in: directory)
+        }
     }
     func pages(of name: [UInt8], in directory: SystemPath) async throws(CatalogError) -> [UInt8] {
         try await look()

@@ -5,7 +5,7 @@ import QuloudCrypto
 package enum FileCacheConformance: String, ConformanceRule {
     case roundTrip, unknownDirectoryIsEmpty, changedReplaces, removedForgets, removeUnknownSucceeds, applyNothing
     case applyAgainChangesNothing, namesInOrderOfBytes, directoriesAreApart, manyDirectoriesInOneCall
-    case bigContentRoundTrips, directoriesArePaged, survivesReopen
+    case bigContentRoundTrips, directoriesArePaged, survivesReopen, filesArePaged, stagedEntryIsWholeOrAbsent
 
     /// Checks this rule against a fresh cache. Throws `ConformanceFailure`, or whatever the cache throws.
     package func check(_ make: @Sendable () async throws -> PortUnderTest<any OwnerCatalog>) async throws {
@@ -15,6 +15,8 @@ package enum FileCacheConformance: String, ConformanceRule {
         case .namesInOrderOfBytes, .directoriesAreApart, .manyDirectoriesInOneCall, .bigContentRoundTrips:
             try await checkNames(cache)
         case .directoriesArePaged: try await checkDirectories(cache)
+        case .filesArePaged: try await checkPages(cache)
+        case .stagedEntryIsWholeOrAbsent: try await checkStaging(cache)
         case .survivesReopen:
             try await apply([Sample.file("a")], in: cache)
             try require(
@@ -31,6 +33,33 @@ package enum FileCacheConformance: String, ConformanceRule {
             try await cache.directories(after: nil, limit: 3), is: Array(all.prefix(3)), "the first directories")
         try require(try await cache.directories(after: all[2], limit: 3), is: [all[3]], "the rest")
         try require(try await cache.directories(after: all[3], limit: 3), is: [], "what comes after the last")
+    }
+
+    private func checkPages(_ cache: any FileCache) async throws {
+        let files = ["a", "ab", "b", "c", "d"].map { Sample.file($0) }
+        try await apply(files, in: cache)
+        let page = try await cache.cached(in: Self.folder, from: files[0].nextName, limit: 2)
+        try require(page, is: Array(files[1...2]), "a page")
+        let found = try await cache.cached(["a", "aa", "d", "e"].map { Array($0.utf8) }, in: Self.folder)
+        try require(found, is: [files[0].name: files[0], files[4].name: files[4]], "files by name")
+    }
+
+    private func checkStaging(_ cache: any FileCache) async throws {
+        let bytes = SeededEntropy(seed: 4).bytes(3 * CachedFile.partSize + 128)
+        try await apply([Sample.file("a", content: bytes)], in: cache)
+        let listed = try await cache.cached(in: Self.folder, from: [], limit: 1)
+        try require(listed.map { $0.isContinued && $0.content.isEmpty }, is: [true], "a long entry is only announced")
+        for parts in [3, 2, 1] {
+            let content = Array(bytes.suffix(parts * CachedFile.partSize + (parts == 3 ? 128 : 0)))
+            let file = Sample.file("a", inode: UInt64(10 + parts), content: content)
+            var entry = CacheEntryWriter(file.name, in: Self.folder, stamp: file.stamp, to: cache)
+            try await entry.add(content)
+            if parts > 1 { try require(try await cache.cached(in: Self.folder).isEmpty, "half an entry is listed") }
+            try await entry.commit()
+            try require(try await cache.cached(in: Self.folder) == [file], "the entry of \(parts) parts")
+            let stale = try await cache.content(of: listed[0], in: Self.folder, from: CachedFile.partSize)
+            try require(stale == nil, "a part of another version")
+        }
     }
 
     private static let folder = SystemPath("/srv/photos".utf8)

@@ -190,6 +190,9 @@ package enum SnapshotCatalogConformance: String, ConformanceRule {
         try await catalog.keep(nil, as: .source, of: "ö")
         try require(try await catalog.observations(.source), is: ["a": [2]], "the records of sources")
         try require(try await catalog.observations(.drill), is: ["ö": [3]], "the records of drills")
+        try require(try await catalog.subjects(of: .source), is: ["a"], "the subjects of sources")
+        try require(try await catalog.observation(.source, of: "a"), is: [2], "one record")
+        try require(try await catalog.observation(.drill, of: "a"), is: nil, "a record of another kind")
     }
 
     private func checkHeadKeepers(_ catalog: any OwnerCatalog) async throws {

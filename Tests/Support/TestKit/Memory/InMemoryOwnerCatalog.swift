@@ -55,6 +55,8 @@ package final class InMemoryOwnerCatalog: Sendable {
         var drills: [String: DrillNote] = [:]
         var databaseDrills: [SystemPath: DatabaseDrillNote] = [:]
         var files: [SystemPath: [[UInt8]: CachedFile]] = [:]
+        /// By directory and name.
+        var staged: [[[UInt8]]: [UInt8]] = [:]
         var custody = CustodyRows()
         var observations: [ObservationKind: [String: [UInt8]]] = [:]
 
@@ -371,38 +373,13 @@ extension InMemoryOwnerCatalog: ObservationCatalog {
     package func observations(_ kind: ObservationKind) async throws(CatalogError) -> [String: [UInt8]] {
         state.withLock { $0.observations[kind] ?? [:] }
     }
+    package func subjects(of kind: ObservationKind) async throws(CatalogError) -> [String] {
+        state.withLock { ($0.observations[kind] ?? [:]).keys.sorted() }
+    }
+    package func observation(_ kind: ObservationKind, of subject: String) async throws(CatalogError) -> [UInt8]? {
+        state.withLock { $0.observations[kind]?[subject] }
+    }
     package func keep(_ record: [UInt8]?, as kind: ObservationKind, of subject: String) async throws(CatalogError) {
         state.withLock { $0.observations[kind, default: [:]][subject] = record }
-    }
-}
-
-extension InMemoryOwnerCatalog: FileCache {
-    package func cached(in directory: SystemPath) async throws(CatalogError) -> [CachedFile] {
-        state.withLock { state in
-            (state.files[directory] ?? [:]).values.sorted { $0.name.lexicographicallyPrecedes($1.name) }.map {
-                var file = CachedFile(name: $0.name, stamp: $0.stamp, content: $0.content)
-                file.database = $0.database
-                return file
-            }
-        }
-    }
-
-    package func pages(of name: [UInt8], in directory: SystemPath) async throws(CatalogError) -> [UInt8] {
-        state.withLock { $0.files[directory]?[name]?.pages ?? [] }
-    }
-
-    package func directories(after directory: SystemPath?, limit: Int) async throws(CatalogError) -> [SystemPath] {
-        let known = state.withLock { $0.files.keys.sorted { $0.lexicographicallyPrecedes($1) } }
-        let later = known.filter { one in directory.map { $0.lexicographicallyPrecedes(one) } ?? true }
-        return Array(later.prefix(max(limit, 0)))
-    }
-
-    package func apply(_ changes: [CacheChange]) async throws(CatalogError) {
-        state.withLock { state in
-            for change in changes {
-                for name in change.removed { state.files[change.directory]?[name] = nil }
-                for file in change.changed { state.files[change.directory, default: [:]][file.name] = file }
-            }
-        }
     }
 }

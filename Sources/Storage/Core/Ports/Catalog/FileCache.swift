@@ -2,10 +2,18 @@ import QuloudCrypto
 
 /// A file as it was at its last backup.
 package struct CachedFile: Sendable, Equatable {
+    /// Bytes of content that are written or read at once: a whole number of segments.
+    package static let partSize = 64 << 10
+    /// Longer content is left out of a listing.
+    package static let listedSizeMax = 4 << 10
+
     package let name: [UInt8]
     package let stamp: FileStamp
     /// Its content as the manifest tells it (`FileContent`).
     package let content: [UInt8]
+    /// `content` is not all. A listing leaves it empty then, and `CachedSegments` reads it. For `apply`, it is the first
+    /// part, and the others were staged.
+    package var isContinued = false
     /// Of a database, SHA-256 of the copy that the backup has.
     package var database: Bytes32?
     /// What its pages were (`PageHashes`). Empty in what `cached` returns: `pages` tells it.
@@ -15,6 +23,9 @@ package struct CachedFile: Sendable, Equatable {
         self.stamp = stamp
         self.content = content
     }
+
+    /// The first name that may follow its own.
+    package var nextName: [UInt8] { name + [0] }
 }
 
 package struct CacheChange: Sendable {
@@ -31,8 +42,14 @@ package struct CacheChange: Sendable {
 
 /// Remembers files by directory and stamp, so that an unchanged file is not read again. Losing it costs time only.
 package protocol FileCache: Sendable {
-    /// In order of the names' bytes.
-    func cached(in directory: SystemPath) async throws(CatalogError) -> [CachedFile]
+    /// The files from this name on, in order of the names' bytes.
+    func cached(in directory: SystemPath, from name: [UInt8], limit: Int) async throws(CatalogError) -> [CachedFile]
+    /// The part of a listed file's content that begins at `offset`; empty at its end. nil if the file is no longer
+    /// remembered with that stamp.
+    func content(of file: CachedFile, in directory: SystemPath, from offset: Int) async throws(CatalogError) -> [UInt8]?
+    /// Keeps a later part of a file's next content. Parts come in order from the second one, with which the file is
+    /// forgotten in the same step. See `CacheEntryWriter`.
+    func stage(_ part: [UInt8], at offset: Int, of name: [UInt8], in directory: SystemPath) async throws(CatalogError)
     /// What was remembered of the pages of this file; empty when nothing was.
     func pages(of name: [UInt8], in directory: SystemPath) async throws(CatalogError) -> [UInt8]
     func apply(_ changes: [CacheChange]) async throws(CatalogError)

@@ -10,6 +10,9 @@ package enum ObservationKind: String, Sendable, CaseIterable {
 package protocol ObservationCatalog: Sendable {
     /// By subject.
     func observations(_ kind: ObservationKind) async throws(CatalogError) -> [String: [UInt8]]
+    /// For a kind whose records are too large to be read together. In no order.
+    func subjects(of kind: ObservationKind) async throws(CatalogError) -> [String]
+    func observation(_ kind: ObservationKind, of subject: String) async throws(CatalogError) -> [UInt8]?
     /// Replaces the record of that kind and subject; nil removes it.
     func keep(_ record: [UInt8]?, as kind: ObservationKind, of subject: String) async throws(CatalogError)
 }

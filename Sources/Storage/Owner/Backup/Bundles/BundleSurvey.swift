@@ -8,18 +8,21 @@ struct BundleSurvey {
 
     /// - Parameter named: the paths of this backup.
     init(_ context: OwnerContext, tree: any SourceTree, named: NamedPaths) async throws {
-        let sizeMax = context.settings.chunkSizes.bundled
         for try await directories in context.catalog.directoryPages(of: 256) {
             for directory in directories {
-                try Task.checkCancellation()
                 let isWalked = named.contains(directory) || !named.folders(above: directory).isEmpty
-                let cached = try await context.catalog.cached(in: directory)
-                files += cached.count
-                let small = cached.filter { $0.stamp.size <= sizeMax }
-                // The cache still has the files of a folder that was deleted or renamed.
-                if isWalked, !small.isEmpty, await tree.isGone(directory) { continue }
                 let namedFiles = named.ways(from: directory)
-                for file in small { add(file, isWalked: isWalked || namedFiles.contains(file.name)) }
+                var isGone: Bool? = isWalked ? nil : false
+                for try await page in context.catalog.filePages(in: directory) {
+                    try Task.checkCancellation()
+                    files += page.count
+                    // The cache still has the files of a folder that was deleted or renamed.
+                    if isGone == nil { isGone = await tree.isGone(directory) }
+                    guard isGone == false else { continue }
+                    for file in page where file.stamp.size <= context.settings.chunkSizes.bundled {
+                        add(file, isWalked: isWalked || namedFiles.contains(file.name))
+                    }
+                }
             }
         }
     }

@@ -7,12 +7,22 @@ struct DatabaseCompanions: Sendable {
     /// By the names of the databases; true when what is written there may not be in the database yet.
     private var inUse: [[UInt8]: Bool] = [:]
 
-    /// - Parameter entries: those of one directory.
-    init(_ entries: [SourceEntry]) {
+    /// - Parameters:
+    ///   - entries: those of one page of a directory.
+    ///   - continues: whether a database has a companion on a later page, which may have anything in it.
+    init(_ entries: [SourceEntry], continues: ([UInt8]) -> Bool = { _ in false }) {
         for entry in entries where entry.kind == .file {
+            if continues(entry.name) { inUse[entry.name] = true }
             guard let database = Self.database(of: entry.name) else { continue }
             let hasMore = entry.stamp.size > 0 && !entry.name.ends(with: Self.endings[1])
             inUse[database] = inUse[database, default: false] || hasMore
+        }
+    }
+
+    /// The last companion of each database, by the database's name.
+    static func last(among names: NameList) -> [[UInt8]: [UInt8]] {
+        names.reduce(into: [:]) { last, name in
+            if let database = database(of: name.bytes) { last[database] = name.bytes }
         }
     }
 

@@ -50,8 +50,8 @@ extension FileIntake {
         var hashes = PageHashes(pageSize: copy.pageSize, size: size)
         var reuse = PageReuse(earlier?.segments ?? [])
         var cutting = FileCutter(cutter, path: path)
-        var runs: [PendingSegment] = []
-        var saved = 0
+        // Never trimmed, because the reused segments are sorted in at the end.
+        var spool = breaks.spool.restarted
         let unit = hashes.unit
         var following = try await PageStep(of: copy.file, at: 0, unit: unit)
         while !following.bytes.isEmpty {
@@ -77,14 +77,14 @@ extension FileIntake {
             count(more)
             countKept(step.bytes.count - more)
             cutting.take(changed, of: ranges)
-            for cut in cutting.cuts(isEnd: false) { try await submit(cut, into: &runs) }
+            for cut in cutting.cuts(isEnd: false) { try await submit(cut, into: &spool.runs) }
             following = try await next
             guard breaks.isDue() else { continue }
-            try await breaks.take(runs[saved...], nil)
-            saved = runs.count
+            try await spool.save()
+            try await breaks.take()
         }
-        for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &runs) }
-        runs += reuse.runs()
+        for cut in cutting.cuts(isEnd: true) { try await submit(cut, into: &spool.runs) }
+        let runs = spool.runs + reuse.runs()
         let digest = whole.finalize()
         let traces = DatabaseTraces(digest: digest, pages: hashes)
         return (runs.sorted { $0.fileOffset < $1.fileOffset }, traces)

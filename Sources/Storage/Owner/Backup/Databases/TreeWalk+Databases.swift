@@ -18,18 +18,17 @@ extension TreeWalk {
 
     /// - Parameter start: the first entry of the walk.
     func readEarly(_ found: [DatabaseSearch.Found], before start: TreePath, seenAt: Timestamp) async throws {
-        var cache: (folder: SystemPath?, files: [[UInt8]: CachedFile]) = (nil, [:])
         for database in found {
             try Task.checkCancellation()
             let (entry, folder) = (database.entry, database.folder)
             let system = Self.join(folder, entry.name)
             guard early[system] == nil, let path = TreePath(Array(system.dropFirst())) else { continue }
             if checkpoints.slices.isDue { try await endSlice(at: WalkPlace(next: start, counts: BackupProgress())) }
-            if cache.folder != folder { cache = (folder, try await cachedFiles(in: folder, listed: nil)) }
+            let cached = try await cachedFiles(of: Listing(entries: [entry]), in: folder)
             volumes = await volumes.including([entry], in: folder, of: intake.tree)
             try await readEarly(
                 File(
-                    entry: entry, path: path, system: system, directory: folder, cached: cache.files[entry.name],
+                    entry: entry, path: path, system: system, directory: folder, cached: cached[entry.name],
                     hasMore: database.hasMore, seenAt: seenAt, walkStart: start))
         }
         try await bundle.close()
@@ -37,7 +36,6 @@ extension TreeWalk {
 
     private func readEarly(_ file: File) async throws {
         let before = progress.value
-        defer { openEarlyChunks = [] }
         do {
             let isDatabase = try await visitFile(file) {
                 await intake.tree.read([file.entry], in: file.directory).first ?? .failure(.isChanged)
@@ -73,23 +71,16 @@ extension TreeWalk {
 
     /// What a prune must keep although no entry of the manifest leads to it yet.
     func earlyChunks() async throws -> [ChunkID] {
-        var chunks = openEarlyChunks
+        var chunks: Set<ChunkID> = []
         for item in early.values.flatMap(\.items) {
             switch item.content {
-            case .file(_, _, _, let runs, _), .more(let runs):
+            // The rows of the `ResumeLog` speak for spooled segments.
+            case .file(_, _, _, let runs, _), .spooled(_, _, _, _, let runs, _), .more(let runs):
                 for run in runs { chunks.insert(try await run.settled().chunk.id) }
             case .cached(_, _, _, let segments): chunks.formUnion(segments.map(\.chunk.id))
             case .record: break
             }
         }
         return chunks.sorted()
-    }
-
-    /// Ends a slice inside a file that is read early. The walk has not begun, so there is nothing to make a snapshot of.
-    func endSlice(before start: TreePath, keeping runs: ArraySlice<PendingSegment>, _ borrowed: [Segment]) async throws
-    {
-        for run in runs { openEarlyChunks.insert(try await run.settled().chunk.id) }
-        openEarlyChunks.formUnion(borrowed.map(\.chunk.id))
-        try await endSlice(at: WalkPlace(next: start, counts: BackupProgress()))
     }
 }

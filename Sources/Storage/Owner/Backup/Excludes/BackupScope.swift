@@ -55,7 +55,7 @@ package struct BackupScope: Sendable {
 
     /// Of the names in a folder of this machine, those that no cache tag excludes.
     func kept(_ names: [DirectoryNames.Name], in folder: SystemPath, of tree: any SourceTree) async -> Set<[UInt8]> {
-        Set(await leavesOut.kept(names, in: folder, of: tree).map(\.bytes))
+        Set(await leavesOut.kept(NameList(names), in: folder, of: tree).map(\.bytes))
     }
 
     /// Why no entry's absence from the snapshot means anything; nil if it can.

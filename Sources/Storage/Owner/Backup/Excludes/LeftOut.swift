@@ -22,12 +22,12 @@ package struct LeftOut: Sendable, Equatable {
 
     /// Of the names in a directory, those that stay: of a cache, only the tag.
     func kept(
-        _ names: [DirectoryNames.Name], in directory: SystemPath, of tree: any SourceTree
-    ) async -> [DirectoryNames.Name] {
+        _ names: NameList, in directory: SystemPath, of tree: any SourceTree
+    ) async -> NameList {
         guard caches, names.contains(where: { $0.bytes == Self.tag }),
             let file = try? await tree.open(TreeWalk.join(directory, Self.tag)),
             let beginning = try? await file.read(at: 0, count: Self.signature.count), beginning == Self.signature
         else { return names }
-        return names.filter { $0.bytes == Self.tag }
+        return names.keeping { $0.bytes == Self.tag }
     }
 }

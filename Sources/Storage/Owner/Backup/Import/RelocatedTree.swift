@@ -34,7 +34,7 @@ package struct RelocatedTree: SourceTree {
         let name = Array(path.dropFirst(TreeWalk.parent(of: path).count + 1))
         var attributes = invented
         // A backup of "." has no record of the folder itself, whose files say best whose it was.
-        if layout.roots.contains(path), let first = try await names(in: path).names.first {
+        if layout.roots.contains(path), let first = try await names(in: path).names.page(0).first {
             let inner = try await tree.entry(at: TreeWalk.join(actual(path), first.bytes)).attributes
             (attributes.user, attributes.group) = (inner.user, inner.group)
         }

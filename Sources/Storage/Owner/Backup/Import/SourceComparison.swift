@@ -63,8 +63,10 @@ struct SourceComparison {
         let listed = try await tree.names(in: Self.system(path))
         if let failure = listed.failure { throw failure }
         // A backup leaves these out, and says so.
-        let leftovers = try await tree.entries(listed.names.map(\.bytes), in: Self.system(path)).count {
-            (try? $0.get()).map(RestoreLeftover.includes) ?? false
+        var leftovers = 0
+        for number in 0..<listed.names.pageCount {
+            let looked = try await tree.entries(listed.names.page(number).map(\.bytes), in: Self.system(path))
+            leftovers += looked.count { (try? $0.get()).map(RestoreLeftover.includes) ?? false }
         }
         return listed.names.count - leftovers
     }

@@ -126,21 +126,31 @@ package struct Reseal: Sendable {
     /// What is remembered of files leads to the new chunks, or the next backup would read all of them.
     private func mendCache(_ earlier: Set<EpochID>) async throws {
         for try await directories in context.catalog.directoryPages(of: 256) {
-            var changes: [CacheChange] = []
             for directory in directories {
-                let files = try await context.catalog.cached(in: directory)
-                var mended = try await mended(files, earlier)
-                for index in mended.indices {
-                    mended[index].pages = try await context.catalog.pages(of: mended[index].name, in: directory)
+                for try await files in context.catalog.filePages(in: directory) {
+                    // Long entries come one at a time, since each may take much memory.
+                    for some in [files.filter { !$0.isContinued }] + files.filter(\.isContinued).map({ [$0] }) {
+                        var mended = try await mended(some, in: directory, earlier)
+                        for index in mended.indices {
+                            mended[index].pages = try await context.catalog.pages(of: mended[index].name, in: directory)
+                        }
+                        guard !mended.isEmpty else { continue }
+                        try await context.catalog.apply([
+                            CacheChange(directory: directory, changed: mended, removed: [])
+                        ])
+                    }
                 }
-                if !mended.isEmpty { changes.append(CacheChange(directory: directory, changed: mended, removed: [])) }
             }
-            if !changes.isEmpty { try await context.catalog.apply(changes) }
         }
     }
 
-    private func mended(_ files: [CachedFile], _ earlier: Set<EpochID>) async throws -> [CachedFile] {
-        let contents = files.map { (file: $0, segments: (try? FileContent.decode($0.content)) ?? []) }
+    private func mended(
+        _ files: [CachedFile], in directory: SystemPath, _ earlier: Set<EpochID>
+    ) async throws -> [CachedFile] {
+        var contents: [(file: CachedFile, segments: [Segment])] = []
+        for file in files {
+            contents.append((file, try await CachedSegments(of: file, in: directory, context.catalog).all() ?? []))
+        }
         let old = Set(contents.flatMap(\.segments).map(\.chunk).filter { earlier.contains($0.epoch) }.map(\.id))
         guard !old.isEmpty else { return [] }
         var refs: [ChunkID: ChunkRef] = [:]

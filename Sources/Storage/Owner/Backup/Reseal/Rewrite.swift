@@ -39,15 +39,22 @@ package actor Rewrite {
         guard !survey.shared.isEmpty else { return }
         for try await directories in context.catalog.directoryPages(of: 256) {
             for directory in directories {
-                let stale = try await context.catalog.cached(in: directory).filter { file in
-                    ((try? FileContent.decode(file.content)) ?? []).contains { survey.shared.contains($0.chunk.id) }
+                for try await files in context.catalog.filePages(in: directory) {
+                    var stale: [[UInt8]] = []
+                    for file in files where try await isInSharedChunk(file, in: directory) { stale.append(file.name) }
+                    guard !stale.isEmpty else { continue }
+                    try await context.catalog.apply([CacheChange(directory: directory, changed: [], removed: stale)])
                 }
-                guard !stale.isEmpty else { continue }
-                try await context.catalog.apply([
-                    CacheChange(directory: directory, changed: [], removed: stale.map(\.name))
-                ])
             }
         }
+    }
+
+    private func isInSharedChunk(_ file: CachedFile, in directory: SystemPath) async throws -> Bool {
+        var parts = CachedSegments(of: file, in: directory, context.catalog)
+        while let segments = try await parts.next() {
+            if segments.contains(where: { survey.shared.contains($0.chunk.id) }) { return true }
+        }
+        return false
     }
 
     /// - Parameter settings: how the snapshot's chunks are to lie.

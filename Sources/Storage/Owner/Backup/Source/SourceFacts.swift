@@ -42,7 +42,8 @@ enum LiveServer {
         ("PostgreSQL", ["PG_VERSION", "postmaster.pid"]), ("MySQL or MariaDB", ["ibdata1", "ibtmp1"]),
     ].map { ($0.0, $0.1.map { Array($0.utf8) }) }
 
-    static func name(among names: Set<[UInt8]>) -> String? {
-        signs.first { $0.names.allSatisfy(names.contains) }?.server
+    static func name(among names: NameList) -> String? {
+        let present = Set(names.lazy.map(\.bytes).filter { name in signs.contains { $0.names.contains(name) } })
+        return signs.first { $0.names.allSatisfy(present.contains) }?.server
     }
 }

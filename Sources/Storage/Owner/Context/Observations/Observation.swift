@@ -7,16 +7,27 @@ package protocol Observation: Sendable {
     func write(to writer: inout WireWriter)
 }
 
+extension Observation {
+    fileprivate init(_ bytes: [UInt8], of subject: String) throws(CatalogError) {
+        var reader = WireReader(bytes)
+        do { try self.init(from: &reader) } catch {
+            throw CatalogError(.damaged, "the catalog's \(Self.kind.rawValue) record of \(subject) is damaged")
+        }
+    }
+}
+
 extension OwnerContext {
     package func observed<Record: Observation>(_: Record.Type) async throws(CatalogError) -> [String: Record] {
         var records: [String: Record] = [:]
         for (subject, bytes) in try await catalog.observations(Record.kind) {
-            var reader = WireReader(bytes)
-            do { records[subject] = try Record(from: &reader) } catch {
-                throw CatalogError(.damaged, "the catalog's \(Record.kind.rawValue) record of \(subject) is damaged")
-            }
+            records[subject] = try Record(bytes, of: subject)
         }
         return records
+    }
+
+    func observed<Record: Observation>(_: Record.Type, of subject: String) async throws(CatalogError) -> Record? {
+        guard let bytes = try await catalog.observation(Record.kind, of: subject) else { return nil }
+        return try Record(bytes, of: subject)
     }
 
     package func observed<Record: Observation>(_ type: Record.Type, of series: Series) async throws(CatalogError)

@@ -85,7 +85,7 @@ package struct Prune: Sendable {
         for (series, backup) in try await context.observed(UnfinishedBackup.self).sorted(by: { $0.key < $1.key }) {
             let isAbandoned = dropsStopped || context.time.now.since(backup.savedAt) > UnfinishedBackup.keptFor
             if running.contains(series) || !isAbandoned {
-                try await wanted.add(backup, files: context.fileProgress(of: series))
+                try await wanted.add(backup, files: context.progressRows(of: series))
             } else if !isDry {
                 try await context.dropUnfinishedBackup(of: series)
             }

@@ -16,7 +16,7 @@ package struct StorePrune: Sendable {
         var wanted = WantedChunks(context)
         try await wanted.addHistory()
         for (series, backup) in try await context.observed(UnfinishedBackup.self) where running.contains(series) {
-            try await wanted.add(backup, files: context.fileProgress(of: series))
+            try await wanted.add(backup, files: context.progressRows(of: series))
         }
         if let retried { try await wanted.add(files: retried.resumedFiles(in: context)) }
         (self.context, self.wanted, lastUnneeded) = (context, wanted, retried?.lastChunkBefore ?? .max)
@@ -140,11 +140,12 @@ package struct RetriedWork: Sendable {
     }
 
     /// What earlier attempts have uploaded of the large files that it still has to save.
-    fileprivate func resumedFiles(in context: OwnerContext) async throws(CatalogError) -> [FileProgress] {
+    fileprivate func resumedFiles(in context: OwnerContext) async throws(CatalogError) -> [String] {
         guard let (series, saves) = backup else { return [] }
-        var resumed: [FileProgress] = []
-        for file in try await context.fileProgress(of: series) {
-            if let stamp = file.stamp, await saves(SystemPath().appending(file.path), stamp) { resumed.append(file) }
+        var resumed: [String] = []
+        for row in try await context.progressRows(of: series) {
+            guard let file = try await context.observed(FileProgress.self, of: row) else { continue }
+            if let stamp = file.stamp, await saves(SystemPath().appending(file.path), stamp) { resumed.append(row) }
         }
         return resumed
     }

@@ -57,19 +57,21 @@ struct UnfinishedBackup: Observation, Equatable {
     }
 }
 
-/// What one slice has read of a file that it did not finish.
+/// Some of what a backup has read of a file that is not in its manifest yet. The last chunks may not be stored.
 struct FileProgress: Observation {
     static let kind = ObservationKind.fileProgress
 
     let series: String
-    /// Rises with each slice.
+    /// Rises with each row.
     let number: Int
     let path: TreePath
     /// nil if a later backup cannot continue from here, as with a pipe or the copy of a database.
     let stamp: FileStamp?
     let segments: [Segment]
 
-    var subject: String { "\(number) \(series)" }
+    var subject: String { Self.subject(number, of: series) }
+
+    static func subject(_ number: Int, of series: String) -> String { "\(number) \(series)" }
 
     init(series: String, number: Int, path: TreePath, stamp: FileStamp?, segments: [Segment]) {
         self.series = series
@@ -97,9 +99,12 @@ struct FileProgress: Observation {
 }
 
 extension OwnerContext {
-    /// In the order in which it was saved.
-    func fileProgress(of series: String) async throws(CatalogError) -> [FileProgress] {
-        try await observed(FileProgress.self).values.filter { $0.series == series }.sorted { $0.number < $1.number }
+    /// The subjects of a series' `FileProgress`, in the order in which it was saved.
+    func progressRows(of series: String) async throws(CatalogError) -> [String] {
+        let numbers = try await catalog.subjects(of: FileProgress.kind).compactMap { subject in
+            Int(subject.prefix { $0 != " " }).flatMap { subject == FileProgress.subject($0, of: series) ? $0 : nil }
+        }
+        return numbers.sorted().map { FileProgress.subject($0, of: series) }
     }
 
     /// The last row goes first, so that an interruption leaves the start of a file. A gap would be taken for a hole.
@@ -109,7 +114,7 @@ extension OwnerContext {
 
     /// From now on, only snapshots keep what the backup has uploaded.
     func dropUnfinishedBackup(of series: String) async throws(CatalogError) {
-        try await drop(fileProgress(of: series).map(\.subject))
+        try await drop(progressRows(of: series))
         try await catalog.keep(nil, as: UnfinishedBackup.kind, of: series)
     }
 }

@@ -34,8 +34,8 @@ package struct WantedChunks: Sendable {
         try await add(parts: root.parts)
     }
 
-    /// - Parameter files: its progress in the files that it has not finished.
-    mutating func add(_ backup: UnfinishedBackup, files: [FileProgress]) async throws {
+    /// - Parameter files: the rows of its progress in the files that it has not finished.
+    mutating func add(_ backup: UnfinishedBackup, files: [String]) async throws {
         var backup = backup
         backup.endSlice(at: try await context.catalog.lastChunkNumber())
         for number in backup.uploads.joined() { marks.insert(number) }
@@ -44,8 +44,12 @@ package struct WantedChunks: Sendable {
         try await add(files: files)
     }
 
-    mutating func add(files: [FileProgress]) async throws(CatalogError) {
-        for file in files { try await mark(file.segments.map(\.chunk.id)) }
+    /// A chunk that the catalog does not know was never uploaded, and no backup continues behind it.
+    mutating func add(files: [String]) async throws(CatalogError) {
+        for row in files {
+            let chunks = try await context.observed(FileProgress.self, of: row)?.segments.map(\.chunk.id) ?? []
+            for number in try await context.catalog.numbers(of: chunks).values { marks.insert(number) }
+        }
     }
 
     private mutating func add(parts: [[ChunkRef]]) async throws {
