@@ -9,12 +9,14 @@ import signal
 import subprocess
 import sys
 
+import ageing
 import api
 import buckets
 import corpora
 import cuts
 import databases
 import growth
+import huge
 import jobs
 import lifetime
 import lines as line_benchmark
@@ -38,7 +40,8 @@ UNSAFE = ("tmpfs", "ramfs", "overlayfs", "nfs", "cifs")
 GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs", "views"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
-         "rooms": rooms, "buckets": buckets, "stores": stores, "objects": objects}
+         "rooms": rooms, "buckets": buckets, "stores": stores, "objects": objects,
+         "ageing": ageing, "huge": huge, "catalog": nas}
 LINES, SCALE, CUTS, NAS, LIFETIME = "lines", "scale", "cuts", "nas", "lifetime"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
@@ -78,7 +81,7 @@ def arguments():
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
-    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, LIFETIME, "buckets", "stores"]),
+    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, LIFETIME, "buckets", "stores", "ageing", "huge", "catalog"]),
                                 ("--nats-server", options.nats_server, [SCALE, CUTS])):
         if path is not None and not set(options.names) & set(users):
             parser.error(f"{option} works only with {' or '.join(users)}")
@@ -108,8 +111,11 @@ def show_names():
     print(f"  {CUTS:14} a cluster of three: pauses after power cuts; only when it is named")
     print(f"  {NAS:14} hard disks: seeks, flushes, memory and starts, projected to terabytes; only when it is named")
     print(f"  {LIFETIME:14} reads, space and memory after 200 snapshots and after years; only when it is named")
+    print("  ageing         bytes read, kept and uploaded after many small changes; only when it is named")
+    print("  huge           memory with a file of a million segments, a folder of a million files; only when it is named")
+    print("  catalog        of nas, only the size of index and catalog with 4 of 8; only when it is named")
     print("  buckets        a holder on a local S3 server, beside one on disk; only when it is named")
-    print("  stores         an own disk beside restic, and an own bucket beside that; only when it is named")
+    print("  stores         an own disk beside restic and Borg, and an own bucket beside that; only when it is named")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
     print(f"  {PROOFS:14} a holder on one core proves all it keeps, beside reading it; only when it is named")
     print(f"  {VIEWS:14} dump beside restore, memory of diff and find at a million files; only when it is named")

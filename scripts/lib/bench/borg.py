@@ -11,7 +11,7 @@ class Borg(Contender):
     name = "borg"
     stories = {
         "A": ["backup", "restore"], "B": ["backup", "again", "restore"], "C": ["backup", "again", "restore"],
-        "D": ["backup", "one"],
+        "D": ["backup", "one", "restore"],
     }
 
     @classmethod

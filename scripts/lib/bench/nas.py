@@ -14,7 +14,7 @@ import nas_rehearsal
 import rounds
 import tables
 from machine import Sandbox, disk_use
-from nas_network import HOLDER, OWNER, NASNetwork
+from nas_network import HOLDER, OWNER, Cost, NASNetwork
 
 GB = 1e9
 # The reference NAS. Its files have 2 MB on average, and its disks sleep after ten minutes.
@@ -87,44 +87,59 @@ def starts(nodes: NASNetwork) -> dict[str, float]:
     return {"status": status.seconds, "power_cut": start.seconds}
 
 
-def renewal(nodes: NASNetwork) -> dict[str, float]:
+def renew(nodes: NASNetwork) -> Cost:
     # With a longer lease, the next backup finds all leases due.
     nodes.call(OWNER, "config", "set", "owner.lease", "365d")
     with nodes.measuring() as cost:
         nodes.owner("backup", nodes.phrase)
+    return cost
+
+
+def renewal(nodes: NASNetwork) -> dict[str, float]:
+    cost = renew(nodes)
     return {"index_renewal": cost.disks[HOLDER].written, "catalog_renewal": cost.disks[OWNER].written}
 
 
+def database_sizes(nodes: NASNetwork) -> dict[str, float]:
+    """Leaves both nodes switched off."""
+    sizes: dict[str, float] = {}
+    for node, name in (HOLDER, "index"), (OWNER, "catalog"):
+        nodes.switch_off(node)
+        sizes[name] = os.path.getsize(f"{nodes.data(node)}/{name}.sqlite")
+    return sizes
+
+
 def losses(nodes: NASNetwork) -> dict[str, float]:
-    nodes.switch_off(HOLDER)
-    sizes = {"index": os.path.getsize(f"{nodes.data(HOLDER)}/index.sqlite")}
     os.remove(f"{nodes.data(HOLDER)}/index.sqlite")
     with nodes.measuring() as rebuild:
         nodes.switch_on(HOLDER)
-    nodes.switch_off(OWNER)
-    sizes["catalog"] = os.path.getsize(f"{nodes.data(OWNER)}/catalog.sqlite")
     with nodes.measuring() as recovery:
         nodes.recover()
-    return {**sizes, "rebuild": rebuild.seconds, "recovery": recovery.seconds}
+    return {"rebuild": rebuild.seconds, "recovery": recovery.seconds}
 
 
-def at_size(options: argparse.Namespace, size: float, pieces: bool) -> dict[str, float]:
+def at_size(options: argparse.Namespace, size: float, pieces: bool, has_disks: bool = True) -> dict[str, float]:
+    """Without disks, only the sizes."""
     rounds.say(f"{size / GB:g} GB, {'4 of 8' if pieces else 'three copies'}")
-    with network(options, pieces) as nodes:
+    with network(options, pieces, has_disks) as nodes:
         source = Path(nodes.sandbox.path("source"))
         paths = fill(source, max(int(size / FILE_BYTES), CHANGES), FILE_BYTES)
         with nodes.measuring() as first:
             nodes.owner("backup", str(source))
         store = f"{nodes.data(HOLDER)}/blobs"
         held = disk_use(store)
+        sizes = {"owned": len(paths) * FILE_BYTES, "held": held}
         nodes.restart(HOLDER)
         with nodes.measuring() as audit:
             nodes.owner("audit")
+        if not has_disks:
+            nightly(nodes, source, paths)
+            renew(nodes)
+            return {**sizes, **database_sizes(nodes)}
         return {
-            "owned": len(paths) * FILE_BYTES, "held": held,
-            "files": sum(len(names) for _, _, names in os.walk(store)) / held * GB,
+            **sizes, "files": sum(len(names) for _, _, names in os.walk(store)) / held * GB,
             "flushes": first.disks[HOLDER].flushes / held * GB, "audit_seeks": audit.disks[HOLDER].seeks / held * GB,
-            **nightly(nodes, source, paths), **starts(nodes), **renewal(nodes), **losses(nodes),
+            **nightly(nodes, source, paths), **starts(nodes), **renewal(nodes), **database_sizes(nodes), **losses(nodes),
         }
 
 
@@ -133,8 +148,24 @@ def projected(name: str, small: dict[str, float], large: dict[str, float]) -> fl
     if reference is None or (name in FIXED and large[name] < GROWTH_MIN * small[name]):
         return large[name]
     size = "held" if reference == HELD else "owned"
-    slope = max(large[name] - small[name], 0) / (large[size] - small[size])
-    return large[name] + slope * (reference - large[size])
+    return extended((small[size], small[name]), (large[size], large[name]), reference)
+
+
+def extended(small: tuple[float, float], large: tuple[float, float], size: float) -> float:
+    """The cost at `size` on the line through two pairs of size and cost, which is never taken to fall."""
+    slope = max(large[1] - small[1], 0) / (large[0] - small[0])
+    return large[1] + slope * (size - large[0])
+
+
+def databases(pieces: list[dict[str, float]]) -> list[tables.Result]:
+    index, catalog = (projected(name, *pieces) / GB for name in ("index", "catalog"))
+    return [("index, 4 of 8, projected, GB", index, None, False), ("catalog, 4 of 8, projected, GB", catalog, None, False),
+            ("index and catalog, 4 of 8, projected, GB", index + catalog, 12, False, 8)]
+
+
+def measure(options: argparse.Namespace) -> list[tables.Result]:
+    """Only the sizes of index and catalog, which need no modelled disks."""
+    return databases([at_size(options, size * options.scale, pieces=True, has_disks=False) for size in SIZES])
 
 
 def awake_hours(nodes: NASNetwork, minutes: int) -> float:
@@ -210,6 +241,7 @@ def main(options: argparse.Namespace, machine: dict[str, object]) -> int:
         lines.append([row.title, *(tables.number(value / row.unit) for value in values)])
     print(f"{machine['cores']} cores, {machine['cpu']}; projected to {OWNED / 1e12:g} TB owned and {HELD / 1e12:g} TB held\n")
     print(tables.layout(head, lines), end="\n\n")
+    print("\n".join(tables.limits(databases(pieces))), end="\n\n")
     print(tables.layout(["", "measured"], [[title, tables.number(value)] for title, value in single.items()]))
     if options.json:
         result = {"machine": machine, "copies": copies, "pieces": pieces, "single": single}

@@ -24,12 +24,12 @@ class Quloud(Contender):
     settings = {}
     stories = {
         "A": ["backup", "restore", "audit"], "B": ["backup", "again", "restore"], "C": ["backup", "again", "restore"],
-        "D": ["backup", "one"], "small-sparse": ["backup"], "sparse": ["backup"],
+        "D": ["backup", "one", "restore"], "small-sparse": ["backup"], "sparse": ["backup"],
     }
 
     def __init__(self, sandbox, options):
         super().__init__(sandbox, options)
-        if options.against and os.path.exists("/dev/fuse"):
+        if options.against and "A" in self.stories and os.path.exists("/dev/fuse"):
             # No peer is measured with these.
             self.stories = self.stories | {name: [*self.stories[name], "dump", "mount"] for name in "AB"}
 
@@ -134,6 +134,10 @@ class Quloud(Contender):
 
     def value(self, done, key):
         return report.find(done.facts, key)
+
+    def fact(self, key, command, *arguments):
+        """A value in the report of a command of the owner that is not measured."""
+        return report.find(json.loads(self.call("owner", command, *arguments, "--json").splitlines()[-1]), key)
 
     # MARK: Steps
 

@@ -13,7 +13,7 @@ class Restic(Contender):
     name = "restic"
     stories = {
         "A": ["backup", "restore"], "B": ["backup", "again", "restore"], "C": ["backup", "again", "restore"],
-        "D": ["backup", "one"],
+        "D": ["backup", "one", "restore"],
     }
 
     @classmethod

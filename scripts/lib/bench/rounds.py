@@ -7,11 +7,12 @@ import traceback
 import corpora
 from borg import Borg
 from machine import Failure, Sandbox
+from own_store import OwnDisk
 from quloud import OtherQuloud, Pieces, Quloud
 from restic import Restic, ResticServers
 from tahoe import Tahoe
 
-CONTENDERS = [Quloud, Pieces, Restic, ResticServers, Borg, Tahoe]
+CONTENDERS = [Quloud, Pieces, OwnDisk, Restic, ResticServers, Borg, Tahoe]
 
 
 @dataclasses.dataclass
@@ -29,7 +30,7 @@ class Round:
 def contenders(options):
     if options.against:
         return [Quloud, OtherQuloud]
-    return [Quloud, Restic, ResticServers] if options.only_restic else CONTENDERS
+    return [Quloud, OwnDisk, Restic, ResticServers] if options.only_restic else CONTENDERS
 
 
 def run_all(names, options, folder):

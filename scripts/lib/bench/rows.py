@@ -35,6 +35,8 @@ class Race:
     step: str
     unit: str
     targets: list
+    # Whose step it is.
+    contender: str = "ours"
 
     @property
     def corpora(self):
@@ -48,7 +50,7 @@ class Race:
         return {one.number: one.steps[self.step].rate for one in own if self.step in one.steps}
 
     def lines(self, rounds):
-        ours = self.rates(rounds, "ours")
+        ours = self.rates(rounds, self.contender)
         for target in self.targets:
             peers = [self.rates(rounds, peer) for peer in target.against]
             # All of them took part, or there is no fastest.
@@ -62,7 +64,7 @@ class Race:
 
 @dataclasses.dataclass
 class Effort(Race):
-    """Processor time of a step beside that of a peer, in the same round: below 1 ours takes less. Of ours only the roles in `roles` count."""
+    """Processor time of a step beside that of a peer, in the same round: below 1 ours takes less. Only the roles in `roles` count."""
     roles: tuple = ("owner", "command")
     is_effort: bool = True
 
@@ -70,7 +72,7 @@ class Effort(Race):
         own = [one for one in rounds if one.corpus == self.corpus and one.contender == contender]
         if any(one.failure for one in own):
             return {}
-        return {one.number: cpu(one.steps[self.step], self.roles if contender == "ours" else ("command",))
+        return {one.number: cpu(one.steps[self.step], self.roles)
                 for one in own if self.step in one.steps}
 
 
@@ -207,9 +209,19 @@ ROWS = [
     Race("backup-B", "first backup of B", "B", "backup", "files/s",
          [Target(("restic",), 1.0, 1.5), Target(("tahoe",), 50, 100)]),
     Race("backup-C", "first backup of C", "C", "backup", "files/s", [Target(("restic",), 0.9, 1.0)]),
-    Race("backup-D", "first backup of D", "D", "backup", "MB/s", [Target(("restic",), 0.7, 1.0)]),
+    Race("backup-D", "first backup of D", "D", "backup", "MB/s", [Target(("restic",), 0.8, 1.0)]),
     *[Effort(f"effort-{corpus}", f"processor time of the owner, first backup of {corpus}", corpus, "backup", "s",
-             [Target(("restic",), 0.6, 0.4)]) for corpus in "ACD"],
+             [Target(("restic",), 0.6, 0.4)]) for corpus in "AC"],
+    Effort("effort-D", "processor time of the owner, first backup of D", "D", "backup", "s",
+           [Target(("restic",), 0.45, 0.35)]),
+    Race("restore-D", "restore of D", "D", "restore", "MB/s", [Target(("restic",), 1.05, 1.2)]),
+    Effort("disk-backup-D", "processor time of a backup of D to an own disk", "D", "backup", "s",
+           [Target(("restic",), 0.4, 0.35)], contender="disk"),
+    Effort("disk-restore-D", "processor time of a restore of D from an own disk", "D", "restore", "s",
+           [Target(("restic",), 0.8, 0.7)], contender="disk"),
+    Effort("effort-pieces", "processor time of all nodes, first backup of D, 4 of 8", "D", "backup", "s",
+           [Target(("ours",), 1.4, 1.2)], contender="pieces", roles=("owner", "command", "holder", "broker", "hub")),
+    Bound("memory-pieces", "memory of the owner in that backup", ["D"], "MiB", peak("owner"), 320, contender="pieces"),
     Bound("broker-D", "processor time of the broker, first backup of D, per GB stored", ["D"], "s",
           cpu_per_gigabyte("broker", "hub"), 1.4, 1.0),
     Bound("holders-D", "processor time of the holders, first backup of D, per GB stored", ["D"], "s",

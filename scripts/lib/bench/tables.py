@@ -4,8 +4,8 @@ import statistics
 
 MIB = 1 << 20
 
-# Title, value, limit if there is one, and whether the limit is a minimum.
-Result = tuple[str, float, float | None, bool]
+# Title, value, limit if there is one, and whether the limit is a minimum; perhaps also an aim beyond the limit.
+Result = tuple[str, float, float | None, bool] | tuple[str, float, float, bool, float]
 
 
 def layout(head, lines):
@@ -120,10 +120,12 @@ def growth(measured, lines):
 
 
 def limits(measured):
-    for title, value, limit, is_least in measured:
+    width = max([62, *(len(result[0]) for result in measured)])
+    for title, value, limit, is_least, *aim in measured:
+        line = f"  {title:{width}} {value:12,.2f}"
         if limit is None:
-            yield f"  {title:62} {value:12,.2f}"
+            yield line
             continue
-        reached = value >= limit if is_least else value <= limit
-        yield (f"  {title:62} {value:12,.2f}   {'at least' if is_least else 'at most'} {limit:,}: "
-               f"{'reached' if reached else 'missed'}")
+        reached = [value >= bound if is_least else value <= bound for bound in (limit, *aim)]
+        verdict = "missed" if not reached[0] else "aim reached" if aim and reached[1] else "reached"
+        yield f"{line}   {'at least' if is_least else 'at most'} {limit:,}{f', aim {aim[0]:,}' if aim else ''}: {verdict}"
