@@ -117,9 +117,9 @@ import Testing
         case .metric:
             return Row(store: backUp, patience: Home.day * 4) {
                 let lines = try await home.perform(StatusRequest()).metrics(version: "1", text).split(separator: "\n")
-                let sample = lines.first { $0.hasPrefix("quloud_last_protected_snapshot_timestamp_seconds") }
+                let sample = lines.first { $0.hasPrefix("quloud_last_snapshot_timestamp_seconds") }
                 let seconds = try #require(sample?.split(separator: " ").last.flatMap { Double($0) })
-                // The manual's alert.
+                // An alert on its age.
                 return Double(home.time.now.seconds) - seconds > 3 * 86_400
             }
         case .hold:
