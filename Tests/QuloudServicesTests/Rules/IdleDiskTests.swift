@@ -40,7 +40,7 @@ import Testing
             try await keeper.configure([store])
             try await home.backUp()
             try await home.time.sleep(for: Self.settling)
-            place.blobs.measurements.set(0)
+            place.blobs.accesses.set(0)
             try await body(home, place, owner)
             await keeper.close()
         }
@@ -54,16 +54,27 @@ import Testing
             holder.blobs.stamp.set(0)
             try await home.backUp()
             try await home.time.sleep(for: Self.settling)
-            holder.blobs.measurements.set(0)
+            holder.blobs.accesses.set(0)
             try await body(home, holder)
         }
     }
 
+    /// With the owner's schedule, whose first audit, drill and rehearsal are over in half an hour.
+    private func accessesInAnIdleHour(to blobs: InMemoryBlobStore, in home: Home) async throws -> Int {
+        let schedule = OwnerSchedule(try await home.node().owner())
+        let running = Task { await schedule.run() }
+        try await home.time.sleep(for: .seconds(1800))
+        blobs.accesses.set(0)
+        try await home.time.sleep(for: .seconds(3600))
+        running.cancel()
+        await running.value
+        return blobs.accesses.value
+    }
+
     @Test func anOwnDiskIsLeftAloneForAnHour() async throws {
         try await withIdleDisk { home, place, owner in
-            try await home.time.sleep(for: .seconds(3600))
+            #expect(try await accessesInAnIdleHour(to: place.blobs, in: home) == 0)
             #expect(try await owner.storeStatuses()?.first?.state == .attached)
-            #expect(place.blobs.measurements.value == 0)
         }
     }
 
@@ -93,12 +104,9 @@ import Testing
 
     @Test func aHolderAnswersFromMemoryForAnHour() async throws {
         try await withIdleHolder { home, holder in
-            for _ in 0..<6 {
-                try await home.time.sleep(for: .seconds(600))
-                try await home.lookAround()
-                #expect(try await holder.service.context.freeBytes() > 0)
-            }
-            #expect(holder.blobs.measurements.value == 0)
+            #expect(try await accessesInAnIdleHour(to: holder.blobs, in: home) == 0)
+            #expect(try await holder.service.context.freeBytes() > 0)
+            #expect(holder.blobs.accesses.value == 0)
         }
     }
 
@@ -126,7 +134,7 @@ import Testing
             let context = holder.service.context
             context.liveSettings.update { ($0.reserveFreeBytes, $0.isForStrangers) = (1 << 40, isForStrangers) }
             #expect(try await context.freeBytes() == 0)
-            #expect(holder.blobs.measurements.value == (isForStrangers ? 0 : 1))
+            #expect(holder.blobs.accesses.value == (isForStrangers ? 0 : 1))
         }
     }
 }

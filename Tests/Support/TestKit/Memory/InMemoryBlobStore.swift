@@ -50,8 +50,8 @@ package final class InMemoryBlobStore: BlobStore, SleepingDisk {
     package let appends: Bool
     /// Set by a test that lets the disk sleep.
     package let stamp = Latest<Int?>(nil)
-    /// How often its room was asked for.
-    package let measurements = Latest(0)
+    /// How many calls would have reached a disk.
+    package let accesses = Latest(0)
     /// Makes writes slow, or has them hang.
     package let beforeCommit = Latest<@Sendable () async -> Void>({})
 
@@ -149,8 +149,7 @@ package final class InMemoryBlobStore: BlobStore, SleepingDisk {
     package func activityStamp() -> Int? { stamp.value }
 
     package func room() async throws(BlobStoreError) -> DiskRoom {
-        measurements.update { $0 += 1 }
-        return try present { (state) throws(BlobStoreError) in
+        try present { (state) throws(BlobStoreError) in
             guard !state.isDegraded else { throw Self.degraded }
             return DiskRoom(freeBytes: max(totalBytes - state.used, 0), totalBytes: totalBytes)
         }
@@ -166,7 +165,8 @@ package final class InMemoryBlobStore: BlobStore, SleepingDisk {
     private func present<Value>(
         _ work: (inout State) throws(BlobStoreError) -> Value
     ) throws(BlobStoreError) -> Value {
-        try state.withLock { (state) throws(BlobStoreError) in
+        accesses.update { $0 += 1 }
+        return try state.withLock { (state) throws(BlobStoreError) in
             guard !state.isAbsent else { throw BlobStoreError(.absent, "the store is not there") }
             return try work(&state)
         }

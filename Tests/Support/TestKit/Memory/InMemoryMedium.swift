@@ -103,6 +103,7 @@ private class InMemoryMedium: StoreMedium, SleepingDisk, @unchecked Sendable {
     }
 
     private func present() throws(BlobStoreError) -> InMemoryStorePlace.State {
+        place.blobs.accesses.update { $0 += 1 }
         guard place.isPlugged else { throw BlobStoreError(.absent, "the store is not there") }
         return place.content
     }
