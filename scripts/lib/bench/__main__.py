@@ -11,12 +11,14 @@ import sys
 
 import ageing
 import api
+import btrfs
 import buckets
 import corpora
 import cuts
 import databases
 import growth
 import huge
+import idle
 import jobs
 import lifetime
 import lines as line_benchmark
@@ -41,8 +43,9 @@ GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
          "rooms": rooms, "buckets": buckets, "stores": stores, "objects": objects,
-         "ageing": ageing, "huge": huge, "catalog": nas}
+         "ageing": ageing, "huge": huge, "catalog": nas, "idle": idle, "btrfs": btrfs}
 LINES, SCALE, CUTS, NAS, LIFETIME = "lines", "scale", "cuts", "nas", "lifetime"
+TAKE_A_PROGRAM = SCALE, CUTS, NAS, LIFETIME, "buckets", "stores", "ageing", "huge", "catalog", "idle", "btrfs"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
 
@@ -81,8 +84,7 @@ def arguments():
     unknown = [name for name in options.names if name not in known]
     if options.against and not os.access(options.against, os.X_OK):
         parser.error(f"--against: {options.against} is no program")
-    for option, path, users in (("--program", options.program, [SCALE, CUTS, NAS, LIFETIME, "buckets", "stores", "ageing", "huge", "catalog"]),
-                                ("--nats-server", options.nats_server, [SCALE, CUTS])):
+    for option, path, users in (("--program", options.program, TAKE_A_PROGRAM), ("--nats-server", options.nats_server, [SCALE, CUTS])):
         if path is not None and not set(options.names) & set(users):
             parser.error(f"{option} works only with {' or '.join(users)}")
         if path is not None and not (os.path.isfile(path) and os.access(path, os.X_OK)):
@@ -114,6 +116,8 @@ def show_names():
     print("  ageing         bytes read, kept and uploaded after many small changes; only when it is named")
     print("  huge           memory with a file of a million segments, a folder of a million files; only when it is named")
     print("  catalog        of nas, only the size of index and catalog with 4 of 8; only when it is named")
+    print("  idle           system calls with which idle daemons touch disks with backups; only when it is named")
+    print("  btrfs          space that a holder takes on btrfs after a prune; only when it is named")
     print("  buckets        a holder on a local S3 server, beside one on disk; only when it is named")
     print("  stores         an own disk beside restic and Borg, and an own bucket beside that; only when it is named")
     print(f"  {LOGS:14} event logs: taken, found, compared; only when it is named")
