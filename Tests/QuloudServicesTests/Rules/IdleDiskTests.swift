@@ -73,7 +73,8 @@ import Testing
 
     @Test func anOwnDiskIsLeftAloneForAnHour() async throws {
         try await withIdleDisk { home, place, owner in
-            #expect(try await accessesInAnIdleHour(to: place.blobs, in: home) == 0)
+            let accesses = try await accessesInAnIdleHour(to: place.blobs, in: home)
+            #expect(accesses == 0)
             #expect(try await owner.storeStatuses()?.first?.state == .attached)
         }
     }
@@ -104,7 +105,8 @@ import Testing
 
     @Test func aHolderAnswersFromMemoryForAnHour() async throws {
         try await withIdleHolder { home, holder in
-            #expect(try await accessesInAnIdleHour(to: holder.blobs, in: home) == 0)
+            let accesses = try await accessesInAnIdleHour(to: holder.blobs, in: home)
+            #expect(accesses == 0)
             #expect(try await holder.service.context.freeBytes() > 0)
             #expect(holder.blobs.accesses.value == 0)
         }
