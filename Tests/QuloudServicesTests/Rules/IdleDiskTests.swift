@@ -17,9 +17,11 @@ import Testing
     }
 
     /// A daemon with an own disk, some time after a backup.
-    private func withIdleDisk(_ body: (Home, InMemoryStorePlace, OwnerService) async throws -> Void) async throws {
-        try await Home.with(holders: 0) { home in
-            (home.settings.isAlone, home.settings.dailyHour) = (true, hourInHalfADay(home))
+    private func withIdleDisk(
+        holders: Int = 0, _ body: (Home, InMemoryStorePlace, OwnerService) async throws -> Void
+    ) async throws {
+        try await Home.with(holders: holders) { home in
+            (home.settings.isAlone, home.settings.dailyHour) = (holders == 0, hourInHalfADay(home))
             let place = InMemoryStorePlace()
             let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
             let store = OwnStore("usb", id: try NodeKeys(secret: secret).id, at: StoreSite("/mnt/usb"))
@@ -76,6 +78,18 @@ import Testing
             let accesses = try await accessesInAnIdleHour(to: place.blobs, in: home)
             #expect(accesses == 0)
             #expect(try await owner.storeStatuses()?.first?.state == .attached)
+        }
+    }
+
+    @Test func aFriendWhoLacksTheHeadWakesNoDisk() async throws {
+        try await withIdleDisk(holders: 4) { (home, place, owner) async throws in
+            let friend = try #require(
+                try await owner.context.holdingNodes().first { !owner.context.stores.ids.contains($0) })
+            let head = try #require(try await owner.context.catalog.head())
+            try await owner.context.catalog.noteHead(head.sequence, keptBy: [], notBy: [friend])
+            try await owner.publishHead(isRoutine: true)
+            #expect(try await owner.context.catalog.headKeepers().contains(friend))
+            #expect(place.blobs.accesses.value == 0)
         }
     }
 

@@ -46,14 +46,15 @@ package struct HeadKeeper: Sendable {
     /// Gives the head to every node that holds a chunk of this owner, and notes which keep it. Once a quorum does, the others
     /// are given a moment more: the daemon goes round again every hour. Nodes that are away are tried again for a while.
     /// No peer gets a head whose list is only in own stores: with those, a fire would take every earlier snapshot too.
+    /// - Parameter sparesDisks: own disks that have acknowledged this head are not asked again, so that they can sleep.
     /// - Throws: `HistoryError` when a node keeps a head that this history does not contain; `CatalogError`.
     @discardableResult
-    package func spread(_ head: HeadRecord) async throws -> HeadCopies {
+    package func spread(_ head: HeadRecord, sparesDisks: Bool = false) async throws -> HeadCopies {
         let hasList = try await ListAtPeers(of: head, in: context).isComplete
         let nodes = hasList ? try await context.holdingNodes() : []
         let enough = min(max(1, context.settings.historyCopies), nodes.count)
         let start = context.time.uptime
-        let stores = try await giveToStores(head)
+        let stores = try await giveToStores(head, sparesDisks: sparesDisks)
         var copies = HeadCopies()
         while copies.rival == nil {
             let left = nodes.subtracting(copies.kept).subtracting(copies.refused)
@@ -74,13 +75,15 @@ package struct HeadKeeper: Sendable {
 
     /// A store gets a head only after the data that it leads to, so that it can be recovered from whenever it is unplugged.
     /// - Parameter full: a store that needs the head before it can free space for that data.
-    func giveToStores(_ head: HeadRecord, full: NodeID? = nil) async throws -> Set<NodeID> {
+    func giveToStores(_ head: HeadRecord, full: NodeID? = nil, sparesDisks: Bool = false) async throws -> Set<NodeID> {
         let stores = context.stores.writable
         guard !stores.isEmpty else { return [] }
         let summary = try await context.catalog.summary()
         let history = try await context.historyChunks().map(\.id)
         let replicas = try await context.catalog.replicas(of: history)
+        let acknowledged = sparesDisks ? try await context.headsAtStores() : [:]
         let kept = try await stores.concurrently { store -> NodeID? in
+            if !store.store.site.isBucket, acknowledged[store.id] == head.sequence { return store.id }
             let isComplete = try await isReady(store, for: head, lacking: summary.lacking(at: store.id))
             let hasHistory = history.allSatisfy {
                 replicas[$0, default: []].contains { $0.node == store.id && $0.state.counts }

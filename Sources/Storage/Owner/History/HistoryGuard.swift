@@ -31,16 +31,20 @@ package actor HistoryGuard {
     private let context: OwnerContext
     private let survey: HeadSurvey
     private let storePatience: Duration?
+    private let sparesDisks: Bool
     private var hasAsked = false
     /// Read before anybody is asked, so that a head which is put meanwhile makes no answer look old.
     private var acknowledged: [NodeID: UInt64]?
     /// A holder has lost a head that it had acknowledged, and some of its copies are suspect now.
     package private(set) var hasFoundReverted = false
 
-    /// - Parameter storePatience: how long own stores are waited for, leaving out those that are busy already. If it is
-    ///   not given, all are waited for until their deadlines.
-    package init(_ context: OwnerContext, storePatience: Duration? = nil) {
+    /// - Parameters:
+    ///   - storePatience: how long own stores are waited for, leaving out those that are busy already. If it is not
+    ///     given, all are waited for until their deadlines.
+    ///   - sparesDisks: lets own disks sleep. Only for a check that nothing is built upon.
+    package init(_ context: OwnerContext, storePatience: Duration? = nil, sparesDisks: Bool = false) {
         self.storePatience = storePatience
+        self.sparesDisks = sparesDisks
         self.context = context
         survey = HeadSurvey(context)
     }
@@ -49,14 +53,16 @@ package actor HistoryGuard {
     /// - Throws: `HistoryError`, `CatalogError`.
     package func check() async throws {
         try await context.requireAllSources()
-        let known = try await context.holdingNodes()
+        let spared = Set(context.stores.all.filter { sparesDisks && !$0.store.site.isBucket }.map(\.id))
+        let known = try await context.holdingNodes().subtracting(spared)
         if acknowledged == nil { acknowledged = try await context.catalog.acknowledgedHeads() }
         do {
+            let stores = context.stores.attached.filter { $0.store.role != nil && !spared.contains($0.id) }
             if let storePatience {
-                let prompt = context.stores.attached.filter { $0.store.role != nil && $0.status.answersPromptly }
+                let prompt = stores.filter(\.status.answersPromptly)
                 try await context.time.limit(storePatience) { [survey] in try await survey.ask(Set(prompt.map(\.id))) }
             } else {
-                try await survey.askStores()
+                try await survey.ask(Set(stores.map(\.id)))
             }
             if hasAsked {
                 try await survey.ask(known)

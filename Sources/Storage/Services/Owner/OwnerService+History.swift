@@ -53,11 +53,16 @@ extension OwnerService {
     /// Holders that joined since the last backup are to keep the head too; never that of an old catalog.
     package func publishHead(isRoutine: Bool = false) async throws {
         try await history.watching {
-            try await HistoryGuard(context).check()
+            let isQuiet = isRoutine && context.isQuietTime
+            // A conflict that is known may have been found on a disk, and must not end because that was not asked.
+            let sparesDisks = isQuiet && history.problem == nil
+            try await HistoryGuard(context, sparesDisks: sparesDisks).check()
             // Asking is answered from memory, but a holder writes what it is given.
             let isEverywhere = try await context.holdingNodes().isSubset(of: context.catalog.headKeepers())
-            if isRoutine, context.isQuietTime, isEverywhere { return }
-            if let head = try await context.catalog.head() { try await HeadKeeper(context).spread(head) }
+            if isQuiet, isEverywhere { return }
+            if let head = try await context.catalog.head() {
+                try await HeadKeeper(context).spread(head, sparesDisks: sparesDisks)
+            }
             try await announce(.headPublished)
         }
     }
