@@ -26,8 +26,8 @@ extension LinkedHolderFabric {
     package func fetchChecked<Value: Sendable>(
         _ chunk: ChunkID, from postbox: Postbox, _ body: @Sendable (UnsafeRawBufferPointer, _ isGenuine: Bool) -> Value
     ) async throws(FabricError) -> Value? {
-        if let bytes = await takeStreamed(chunk, from: postbox) {
-            return bytes.withUnsafeBytes { body($0, SealedChunk.id(of: $0) == chunk) }
+        if let bytes = await takeStreamed(chunk, from: postbox), SealedChunk.id(of: bytes) == chunk {
+            return bytes.withUnsafeBytes { body($0, true) }
         }
         let matching = tickets(for: chunk, from: postbox)
         // An owner that calls the lanes has put the chunk on the relay.
