@@ -84,7 +84,8 @@ extension SystemTests {
                     _ = try await log.save(row, of: path, stamp: cached.stamp, afterRows: number)
                 }
                 let resumed = try await owner.backup()
-                #expect(resumed.progress.readBytes == Int64(2000 * Self.segmentSize))
+                let rest = segments.dropFirst(3000).reduce(0) { $0 + Int64($1.length) }
+                #expect(resumed.progress.readBytes == rest)
                 let isSame = try await restoredElsewhere(resumed.snapshot, in: world) == owner.original
                 #expect(isSame)
             }

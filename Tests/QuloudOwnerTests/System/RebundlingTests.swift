@@ -19,10 +19,13 @@ extension SystemTests {
             }
             for number in 0..<20 { owner.tree.write(Self.path(number), testBytes(1000, seed: UInt64(1 + number))) }
             try await owner.backup()
-            for number in 0..<20 where number % 5 != 0 {
-                owner.tree.write(Self.path(number), testBytes(1000, seed: UInt64(100 + number)))
+            // In two nights, since an alarm would follow if most files changed at once.
+            for night in [[1, 2], [3, 4]] {
+                for number in 0..<20 where night.contains(number % 5) {
+                    owner.tree.write(Self.path(number), testBytes(1000, seed: UInt64(100 + number)))
+                }
+                try await owner.backup()
             }
-            try await owner.backup()
             return owner
         }
 
@@ -47,17 +50,17 @@ extension SystemTests {
                 #expect(try await owner.restore(moved.snapshot) == owner.original)
 
                 let snapshots = try await owner.catalog.snapshots()
-                let before = try await chunks(of: snapshots[1], owner)
-                let after = try await chunks(of: snapshots[2], owner)
+                let before = try await chunks(of: snapshots[2], owner)
+                let after = try await chunks(of: snapshots[3], owner)
                 #expect(after.filter { before[$0.key] != $0.value }.keys.sorted() == Self.survivors)
-                try await ManifestComparison(owner.context).run(from: snapshots[1], to: snapshots[2]) {
+                try await ManifestComparison(owner.context).run(from: snapshots[2], to: snapshots[3]) {
                     Issue.record("\($0)")
                 }
                 var versions: [Int] = []
                 try await ManifestSearch(owner.context).run(
                     snapshots, where: { $0.last == UInt8(ascii: "5") }, isWanted: { $0.kind == .file }
                 ) { versions.append($0.count) }
-                #expect(versions == [3, 3])
+                #expect(versions == [4, 4])
                 #expect(try await owner.backup().snapshot.manifest == moved.snapshot.manifest)
             }
         }

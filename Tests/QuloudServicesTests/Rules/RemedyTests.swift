@@ -288,7 +288,7 @@ import Testing
         .keyUnobtainable, .keyReleased, .grantFull, .leasesEnding, .settingsUnsaved, .configurationChanged,
         .logsStuck, .ownerMissing, .versionIncompatible, .portUnmapped, .workerRevoked, .keysOld, .repairTokenEnds,
         .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck, .componentFailed, .stateDamaged,
-        .restartNeeded, .ownStoreDamaged, .auditFailed, .chunksUnchecked,
+        .restartNeeded, .ownStoreDamaged, .auditFailed, .chunksUnchecked, .settingsWithheld,
     ]
 
     @Test func everyFindingHasARow() {

@@ -17,8 +17,8 @@ enum AcceptCommand {
             files are back.
 
             This command ends those warnings and releases the held snapshots. For a backup without a schedule
-            that is overdue or has failed, it confirms that you no longer run it. After a recovery in which newer
-            snapshots arrived late, it lets you back up the files as they are, without restoring those.
+            that is overdue or has failed, it confirms that you no longer run it. After a recovery in which
+            newer snapshots arrived late, it lets you back up the files as they are, without restoring those.
 
             For a backup without a set, give the absolute path of one of its folders.
 
