@@ -18,7 +18,6 @@ import cuts
 import databases
 import growth
 import huge
-import idle
 import jobs
 import lifetime
 import lines as line_benchmark
@@ -31,6 +30,7 @@ import rooms
 import rounds
 import scale
 import search
+import sleeping
 import stores
 import tables
 import views
@@ -43,9 +43,9 @@ GROWTH, DATABASES, LOGS, PROOFS, VIEWS = "growth", "databases", "logs", "proofs"
 # Measured only when they are named, each by itself.
 ALONE = {LOGS: logs, PROOFS: proofs, VIEWS: views, "migration": migration, "search": search, "api": api, "jobs": jobs,
          "rooms": rooms, "buckets": buckets, "stores": stores, "objects": objects,
-         "ageing": ageing, "huge": huge, "catalog": nas, "idle": idle, "btrfs": btrfs}
+         "ageing": ageing, "huge": huge, "catalog": nas, "sleeping": sleeping, "btrfs": btrfs}
 LINES, SCALE, CUTS, NAS, LIFETIME = "lines", "scale", "cuts", "nas", "lifetime"
-TAKE_A_PROGRAM = SCALE, CUTS, NAS, LIFETIME, "buckets", "stores", "ageing", "huge", "catalog", "idle", "btrfs"
+TAKE_A_PROGRAM = SCALE, CUTS, NAS, LIFETIME, "buckets", "stores", "ageing", "huge", "catalog", "sleeping", "btrfs"
 IDLE_MINUTES_MIN, HOUSEHOLDS = 10, range(4, 51)
 
 
@@ -116,7 +116,7 @@ def show_names():
     print("  ageing         bytes read, kept and uploaded after many small changes; only when it is named")
     print("  huge           memory with a file of a million segments, a folder of a million files; only when it is named")
     print("  catalog        of nas, only the size of index and catalog with 4 of 8; only when it is named")
-    print("  idle           system calls with which idle daemons touch disks with backups; only when it is named")
+    print("  sleeping       system calls with which idle daemons touch disks with backups; only when it is named")
     print("  btrfs          space that a holder takes on btrfs after a prune; only when it is named")
     print("  buckets        a holder on a local S3 server, beside one on disk; only when it is named")
     print("  stores         an own disk beside restic and Borg, and an own bucket beside that; only when it is named")

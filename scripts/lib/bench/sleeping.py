@@ -1,4 +1,4 @@
-"""Idle: the system calls with which idle daemons touch their disks with backups, outside the daily hour.
+"""Sleeping: the system calls with which idle daemons touch their disks with backups, outside the daily hour.
 
 Timers cannot be sped up, so a span shorter than an hour is scaled up, and misses work that comes once an hour.
 """
@@ -30,7 +30,7 @@ SHOWN_CALLS = 5
 def measure(options: argparse.Namespace) -> list[Result]:
     """What was measured, each with what it has to reach."""
     if not options.idle_minutes:
-        raise Failure("idle needs --idle-minutes above 0")
+        raise Failure("sleeping needs --idle-minutes above 0")
     with Sandbox(options.folder) as sandbox:
         network = Network(sandbox, options)
         network.begin()
