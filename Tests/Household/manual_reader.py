@@ -16,7 +16,7 @@ IN_OTHER_STORIES = {
     "getting-started": ["With commands", "Check the first backup"],
     "install": ["Open the web UI"],
     "recovery": ["From a disk or bucket", "From friends", "Other sources", "3. Restore your files",
-                 "Rehearse a recovery"],
+                 "A disk under the old phrase", "Rehearse a recovery"],
     "security": ["Keep your friends' data"],
 }
 # Sections whose commands are only parsed, by DocumentedCommandsTests, and what they would need.

@@ -125,10 +125,10 @@ def story(internet):
             restore()
             nas.reload()
             nas.sudo("quloud stores", None).says("fuse.*UNRESPONSIVE")
-            nas.sudo("quloud stores eject fuse --now", 1).says("may still be in use")
         catches_up(nas, "fuse")
         with fuse.hung():
             becomes(nas, "fuse", "busy")
+            nas.sudo("quloud stores eject fuse --now", 1).says("may still be in use")
             nas.stop()
             readme.start(nas)
         catches_up(nas, "fuse")
