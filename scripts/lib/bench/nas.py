@@ -21,6 +21,8 @@ GB = 1e9
 OWNED, HELD, FILE_BYTES, UPLINK, SLEEPS_AFTER = 4000 * GB, 8000 * GB, 2_000_000, "20 Mbit/s", 600
 SIZES = 0.6 * GB, 6 * GB
 MANY_FILES, CHANGES = 1_000_000, 10
+# Its oldest snapshot is a year old, so the catalog has the manifest parts that so many nights have replaced.
+NIGHTS_KEPT = 365
 # These are meant to be fixed costs, and count as such if they grow less than this from one size to the other.
 FIXED, GROWTH_MIN = ("memory", "status", "power_cut"), 1.5
 
@@ -43,6 +45,7 @@ ROWS = {
     "power_cut": Row("holder serves again after a power cut, s", 1, HELD),
     "index": Row("index, GB", GB, HELD),
     "catalog": Row("catalog, GB", GB, OWNED),
+    "catalog_night": Row(f"catalog's growth in a night of {CHANGES} changes, MB", 1e6),
     "index_renewal": Row("one renewal writes at the holder, GB", GB, HELD),
     "catalog_renewal": Row("one renewal writes at the owner, GB", GB, OWNED),
     "rebuild": Row("index rebuild, hours", 3600, HELD),
@@ -68,13 +71,21 @@ def network(options: argparse.Namespace, pieces: bool, has_disks: bool = True) -
         yield nodes
 
 
+def switch_off_and_measure(nodes: NASNetwork, node: str, database: str) -> int:
+    nodes.switch_off(node)
+    return os.path.getsize(f"{nodes.data(node)}/{database}.sqlite")
+
+
 def nightly(nodes: NASNetwork, source: Path, paths: list[Path]) -> dict[str, float]:
     for path in paths[::len(paths) // CHANGES][:CHANGES]:
         path.chmod(0o600)
     time.sleep(0.3)
-    nodes.restart(OWNER)
+    before = switch_off_and_measure(nodes, OWNER, "catalog")
+    nodes.switch_on(OWNER)
     done = nodes.owner("backup", str(source))
-    return {"memory": done.peaks[OWNER], "change": nodes.value(done, "newSealedBytes") / CHANGES}
+    growth = switch_off_and_measure(nodes, OWNER, "catalog") - before
+    nodes.switch_on(OWNER)
+    return {"memory": done.peaks[OWNER], "change": nodes.value(done, "newSealedBytes") / CHANGES, "catalog_night": growth}
 
 
 def starts(nodes: NASNetwork) -> dict[str, float]:
@@ -102,11 +113,7 @@ def renewal(nodes: NASNetwork) -> dict[str, float]:
 
 def database_sizes(nodes: NASNetwork) -> dict[str, float]:
     """Leaves both nodes switched off."""
-    sizes: dict[str, float] = {}
-    for node, name in (HOLDER, "index"), (OWNER, "catalog"):
-        nodes.switch_off(node)
-        sizes[name] = os.path.getsize(f"{nodes.data(node)}/{name}.sqlite")
-    return sizes
+    return {name: switch_off_and_measure(nodes, node, name) for node, name in ((HOLDER, "index"), (OWNER, "catalog"))}
 
 
 def losses(nodes: NASNetwork) -> dict[str, float]:
@@ -133,9 +140,9 @@ def at_size(options: argparse.Namespace, size: float, pieces: bool, has_disks: b
         with nodes.measuring() as audit:
             nodes.owner("audit")
         if not has_disks:
-            nightly(nodes, source, paths)
+            night = nightly(nodes, source, paths)
             renew(nodes)
-            return {**sizes, **database_sizes(nodes)}
+            return {**sizes, **night, **database_sizes(nodes)}
         return {
             **sizes, "files": sum(len(names) for _, _, names in os.walk(store)) / held * GB,
             "flushes": first.disks[HOLDER].flushes / held * GB, "audit_seeks": audit.disks[HOLDER].seeks / held * GB,
@@ -148,6 +155,10 @@ def projected(name: str, small: dict[str, float], large: dict[str, float]) -> fl
     if reference is None or (name in FIXED and large[name] < GROWTH_MIN * small[name]):
         return large[name]
     size = "held" if reference == HELD else "owned"
+    if name == "catalog":
+        # A night costs a manifest part per change. At these sizes that is most of the manifest, but it does not grow on.
+        first, second = ((run[size], run[name] - run["catalog_night"]) for run in (small, large))
+        return extended(first, second, reference) + NIGHTS_KEPT * large["catalog_night"]
     return extended((small[size], small[name]), (large[size], large[name]), reference)
 
 
