@@ -13,8 +13,9 @@ import Testing
             content[content.count - 1] = 8
             let (file, place) = (Sample.file("image", content: content), SystemPath("/srv".utf8))
             try await catalog.apply([CacheChange(directory: place, changed: [file], removed: [])])
-            let found = try #require(try await catalog.cached(in: place).first).content
-            #expect(found.count == 1_000_000_001 && found.last == 8)
+            let listed = try #require(try await catalog.cached(in: place).first)
+            let lastStart = content.count - content.count % CachedFile.partSize
+            #expect(try await catalog.content(of: listed, in: place, from: lastStart) == Array(content[lastStart...]))
             try await catalog.close()
         }
     }
