@@ -7,13 +7,23 @@ extension SQLiteOwnerCatalog: FileCache {
         """
     /// Bytes in a row of `file_pages` or `file_contents`.
     private static let partSize = CachedFile.partSize
+    /// Content of these sizes is stored in `file_contents`, whose rows share pages. A row of `files` above 1,002 bytes
+    /// takes a page of its own, which would triple the cache of a photo library.
+    private static let sizesApart = 769...CachedFile.listedSizeMax
+    /// Stands in for such content. Alone it reads as a damaged entry, whereas no bytes would read as a file of zeros.
+    private static let placeholder: [UInt8] = [0]
+    /// An expression for the first part of the content, in a query on `files`.
+    private static let firstPart = """
+        iif(length(content) = \(placeholder.count), ifnull((SELECT c.content FROM file_contents c
+            WHERE c.directory = files.directory AND c.name = files.name AND c.start = 0), content), content)
+        """
 
     package func cached(in directory: SystemPath, from name: [UInt8], limit: Int) throws(CatalogError) -> [CachedFile] {
         try read { (database) throws(DatabaseError) in
             guard let key = try DirectoryKeys.find(directory, in: database) else { return [] }
             return try database.rows(
                 """
-                SELECT \(Self.columns), CASE WHEN length(content) <= ? THEN content END, database FROM files
+                SELECT \(Self.columns), CASE WHEN length(content) <= ? THEN \(Self.firstPart) END, database FROM files
                 WHERE directory = ? AND name >= ? ORDER BY name LIMIT ?
                 """, .integer(CachedFile.listedSizeMax), .integer(key), .blob(name), .integer(max(limit, 0))
             ) { (row) throws(DatabaseError) in
@@ -44,7 +54,9 @@ extension SQLiteOwnerCatalog: FileCache {
             }
             guard stamp == file.stamp else { return nil }
             guard offset > 0 else {
-                return try database.first("SELECT content \(row)", .integer(key), .blob(file.name)) { $0.bytes(0) }
+                return try database.first("SELECT \(Self.firstPart) \(row)", .integer(key), .blob(file.name)) {
+                    $0.bytes(0)
+                }
             }
             return try database.first(
                 "SELECT content FROM file_contents WHERE directory = ? AND name = ? AND start = ?", .integer(key),
@@ -128,6 +140,7 @@ extension SQLiteOwnerCatalog: FileCache {
         _ file: CachedFile, in directory: Int64, _ database: Database
     ) throws(DatabaseError) {
         let stamp = file.stamp
+        let isApart = !file.isContinued && sizesApart.contains(file.content.count)
         // No trigger and no reference hangs on these rows, so replacing is safe.
         try database.run(
             """
@@ -137,10 +150,11 @@ extension SQLiteOwnerCatalog: FileCache {
             .blob(file.name), .bits(stamp.device), .bits(stamp.inode), .integer(stamp.size),
             .integer(stamp.modifiedSeconds), .integer(Int64(stamp.modifiedNanoseconds)),
             .integer(stamp.changedSeconds), .integer(Int64(stamp.changedNanoseconds)), .integer(Int64(stamp.links)),
-            .blob(Array(file.content.prefix(partSize))), .integer(directory),
+            .blob(isApart ? placeholder : Array(file.content.prefix(partSize))), .integer(directory),
             file.database.map { .blob($0.bytes) } ?? .null)
         if !file.isContinued {
-            try keep(file.content.dropFirst(partSize), as: .contents, of: file.name, in: directory, database)
+            let rest = file.content.dropFirst(isApart ? 0 : partSize)
+            try keep(rest, as: .contents, of: file.name, in: directory, database)
         }
         try keep(file.pages[...], as: .pages, of: file.name, in: directory, database)
     }

@@ -14,6 +14,7 @@ extension Schema {
 
     private static let fileContents = """
         -- What follows `files.content` where that is exactly one part long. SQLite has no blobs above a gigabyte.
+        -- Where `files.content` is a single byte, the row with `start` 0 has the content.
         CREATE TABLE file_contents (
             directory INTEGER NOT NULL REFERENCES directories,
             name BLOB NOT NULL,
