@@ -11,7 +11,7 @@ import time
 import corpora
 import rounds
 from contender import verify
-from machine import Sandbox
+from machine import Failure, Sandbox
 from own_store import OwnDisk
 from tables import Result
 
@@ -76,7 +76,11 @@ def churn(history: History) -> list[Result]:
     rounds.say(f"a quarter of {history.files:,} files rewritten {CHURNS} times")
     history.change(1)
     written, uploaded = zip(*(history.change(CHURN_SHARE) for _ in range(CHURNS)), strict=True)
+    # Such a turnover is unusual at first, so the node holds the first snapshots.
+    history.node.call("owner", "accept", history.folder)
     history.node.call("owner", "forget", "--keep-last", "1", "--prune")
+    if len(history.node.call("owner", "snapshots", "--json").splitlines()) != 1:
+        raise Failure("more than the last snapshot is left")
     # The disk itself keeps what was pruned for the days of the deletion lock and the trash.
     kept = history.node.fact("sealedBytes", "stores")
     live, _ = history.restore()
