@@ -14,6 +14,13 @@ import Testing
         return uses.indices.filter { all.contains(ids[$0]) }
     }
 
+    @Test func theFullestDestinationLimitsAMove() {
+        #expect(RebundleRule.usable(1000, rooms: []) == 1000)
+        #expect(RebundleRule.usable(1000, rooms: [8000, 1 << 40]) == 1000)
+        #expect(RebundleRule.usable(1000, rooms: [1 << 40, 1200]) == 150)
+        #expect(chosen([(100, 100)], credit: RebundleRule.usable(1000, rooms: [-5])) == [])
+    }
+
     @Test func theEmptiestBundlesGoFirstAndOnlyWhole() {
         let uses = [(300, 300), (100, 100), (499, 499), (500, 500), (50, 0)]
         #expect(chosen(uses, credit: 99) == [])

@@ -99,6 +99,23 @@ extension SystemTests {
             }
         }
 
+        @Test func twoVaultsUploadAChangeOfTheirSharedFilesOnceEach() async throws {
+            try await World.with(holders: 3) { world, _ in
+                let owner = try world.owner()
+                var recent = InMemoryTree.plain
+                recent.modifiedSeconds = owner.time.now.seconds - 86_400
+                for number in 0..<8 {
+                    owner.tree.write(Self.path(number), testBytes(1000, seed: UInt64(number)), recent)
+                }
+                try await owner.backup()
+                try await owner.backup(["/home/notes"]) { $0.vault = "notes" }
+                owner.tree.write(Self.path(3), testBytes(1000, seed: 99))
+                let changed = try await chunks(of: owner.backup().snapshot, owner)
+                try await owner.backup(["/home/notes"]) { $0.vault = "notes" }
+                #expect(try await chunks(of: owner.backup().snapshot, owner) == changed)
+            }
+        }
+
         /// A second set has a part of the first one's files, whose bundle is three quarters alive.
         @Test(arguments: [false, true]) func filesOfOtherSetsKeepABundleAlive(areOthersDeleted: Bool) async throws {
             try await World.with(holders: 3) { world, _ in

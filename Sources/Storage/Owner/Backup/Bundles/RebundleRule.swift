@@ -20,6 +20,10 @@ enum RebundleRule {
     /// The bytes that may move because so many bytes of small files have changed.
     static func credit(forChanged bytes: Int64) -> Int64 { bytes * creditPercent / 100 }
 
+    /// A move takes space until the next prune, so it gets only a small share of a destination that is nearly full.
+    /// - Parameter rooms: the free bytes of the destinations that have told them.
+    static func usable(_ credit: Int64, rooms: [Int64]) -> Int64 { min(credit, (rooms.min() ?? .max) / 8) }
+
     /// - Parameter age: of the version that a changed file replaces.
     static func lifespan(afterVersionOf age: Duration) -> BundleBuilder.Lifespan { age < shortLife ? .short : .long }
 

@@ -20,10 +20,11 @@ struct Rebundling: Sendable {
         account = saved ?? account
         guard account.isSurveyDue, !task.forcesReading, areDestinationsReady else { return }
         let survey = try await BundleSurvey(context, tree: tree, named: NamedPaths(named))
+        peers = try await context.holdingNodes().filter { context.kind(of: $0).isPeer }
+        let credit = RebundleRule.usable(account.credit, rooms: rooms)
         let chosen = RebundleRule.bundlesToEmpty(
-            survey.bundles, credit: account.credit, gainMin: context.settings.chunkSizes.least)
+            survey.bundles, credit: credit, gainMin: context.settings.chunkSizes.least)
         if !chosen.isEmpty {
-            peers = try await context.holdingNodes().filter { context.kind(of: $0).isPeer }
             guard try await doPeersAnswer(), areDestinationsReady else { return }
         }
         bundles = chosen
@@ -50,6 +51,11 @@ struct Rebundling: Sendable {
         let stores = context.stores.all.filter { $0.store.role != nil }
         guard stores.allSatisfy({ $0.writable != nil }) else { return false }
         return peers.union(stores.map(\.id)).allSatisfy { [.ready, .busy].contains(context.destinations[$0].state) }
+    }
+
+    private var rooms: [Int64] {
+        let atStores = context.stores.all.filter { $0.store.role != nil }.compactMap(\.room)
+        return atStores + peers.compactMap { context.destinations[$0].freeBytes }
     }
 
     /// A process that has just started knows nothing against a peer that is off.

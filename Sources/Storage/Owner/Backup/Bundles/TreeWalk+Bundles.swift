@@ -10,9 +10,13 @@ extension TreeWalk {
         if !bytes.isEmpty {
             let digest = SHA256.tree(bytes)
             var lifespan = BundleBuilder.Lifespan.long
-            if file.cached?.onlySegment?.digest != digest {
+            let earlier = file.cached?.onlySegment
+            if earlier?.digest != digest {
                 progress.update { $0.changedSmallBytes += Int64(bytes.count) }
-                if let former = file.cached?.stamp {
+                // Sets of two vaults take turns in the cache, so both pack their shared files anew each time. Only
+                // bundles that come out the same need no upload.
+                let isOfOtherVault = earlier.map { !epochs.contains($0.chunk.epoch) } ?? false
+                if let former = file.cached?.stamp, !isOfOtherVault {
                     let age = file.seenAt.since(Timestamp(seconds: former.modifiedSeconds))
                     lifespan = RebundleRule.lifespan(afterVersionOf: age)
                 }

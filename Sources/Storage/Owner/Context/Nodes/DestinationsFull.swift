@@ -112,9 +112,14 @@ extension KnownStore {
 
     /// For an open disk that has only its reserve left; nil for any other store.
     package var reserveFailure: Failure? {
-        guard attached != nil, let freeBytes, store.kind.reportsSpace else { return nil }
-        let room = freeBytes - OwnStore.reserve(sharesDisk: record.sharesDisk)
+        guard let room else { return nil }
         return room < Announcement.roomMin ? failure(at: .reserve) : nil
+    }
+
+    /// The free bytes of an open disk beyond its reserve.
+    var room: Int64? {
+        guard attached != nil, let freeBytes, store.kind.reportsSpace else { return nil }
+        return freeBytes - OwnStore.reserve(sharesDisk: record.sharesDisk)
     }
 
     private func failure(at limit: SpaceLimit) -> Failure {
