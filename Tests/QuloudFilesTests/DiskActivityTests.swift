@@ -1,5 +1,6 @@
 import Glibc
 import QuloudCore
+import QuloudCrypto
 import QuloudFiles
 import QuloudTestKit
 import Testing
@@ -52,6 +53,38 @@ import Testing
             let changed = try await look(at: medium)
             #expect(changed != stamp)
             #expect(await medium.activityStamp() == changed)
+        }
+    }
+
+    private func write(_ pack: PackID, to medium: DiskMedium) async throws {
+        let batch = medium.blobs.batch(into: pack, isNew: true)
+        try await batch.write([1, 2, 3], at: 0)
+        try await batch.commit()
+    }
+
+    @Test func aDeletedPackIsAChangeAndReadingIsNone() async throws {
+        try await withStore { (folder, medium) async throws in
+            let pack = PackID(Bytes32())
+            _ = try await look(at: medium)
+            try await write(pack, to: medium)
+            _ = try await look(at: medium)
+            let stamp = await medium.changeStamp()
+            #expect(try await medium.blobs.size(of: pack) != nil)
+            #expect(await medium.changeStamp() == stamp)
+            try #require(unlink(folder + "/disks/usb/quloud-store/00/\(pack)") == 0)
+            #expect(await medium.changeStamp() != stamp)
+        }
+    }
+
+    @Test func aDeletedFolderIsMadeAgainForTheNextPack() async throws {
+        try await withStore { (folder, medium) async throws in
+            let (store, pack) = (folder + "/disks/usb/quloud-store", PackID(Bytes32()))
+            _ = try await look(at: medium)
+            try await medium.blobs.remove([pack])
+            try #require(medium.rest() || medium.rest())
+            try #require(rmdir(store + "/00") == 0)
+            try await write(pack, to: medium)
+            #expect(access(store + "/00/\(pack)", F_OK) == 0)
         }
     }
 

@@ -26,6 +26,7 @@ package struct FolderWatch: Sendable {
     private static let linksMax = 40
     private static let entryEvents = UInt32(
         IN_CREATE | IN_DELETE | IN_MOVED_FROM | IN_MOVED_TO | IN_ATTRIB | IN_CLOSE_WRITE | IN_ONLYDIR)
+    private static let deletions = UInt32(IN_DELETE | IN_MASK_ADD | IN_ONLYDIR)
 
     /// Looks the folders up, and so may block.
     /// - Parameter folders: absolute. They need not exist.
@@ -42,6 +43,9 @@ package struct FolderWatch: Sendable {
         mounts = ownLines(of: table)
         sources = Set(ends.compactMap { MountTable.mount(holding: $0, in: table)?.source }).sorted()
     }
+
+    /// Also reports deletions in a folder within one of its own, if that exists. May block.
+    package func watchDeletions(in subfolder: [UInt8]) { _ = add(subfolder, for: Self.deletions) }
 
     /// Reports each change to an entry once.
     /// - Parameter readsMounts: also if `poll` reports nothing, as after a remount in another mount namespace.
@@ -77,10 +81,10 @@ package struct FolderWatch: Sendable {
     }
 
     /// Nil for a folder that is missing or may not be read.
-    private func add(_ folder: [UInt8]) -> Int32? {
+    private func add(_ folder: [UInt8], for mask: UInt32 = entryEvents) -> Int32? {
         guard let events else { return nil }
         let watch = try? events.retrying("watch", folder + [Self.slash]) {
-            Int(inotify_add_watch(events.number, $0, Self.entryEvents))
+            Int(inotify_add_watch(events.number, $0, mask))
         }
         return watch.map { Int32($0) }
     }

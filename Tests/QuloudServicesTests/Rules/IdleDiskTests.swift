@@ -109,6 +109,43 @@ import Testing
         }
     }
 
+    @Test(arguments: ["kernel", "backup"]) func deletedPacksAreFound(by occasion: String) async throws {
+        try await withIdleDisk { (home, place, owner) async throws in
+            place.blobs.empty()
+            if occasion == "kernel" {
+                place.blobs.stamp.set(1)
+                try await home.time.sleep(for: .seconds(3))
+            } else {
+                // Unlike a command, a scheduled backup begins without a look.
+                home.tree.write("/letters/file", testBytes(1000))
+                _ = try await owner.backup(BackupTask([Array("/letters".utf8)])) { _ in }
+            }
+            #expect(try await home.findings().contains { $0.name == .ownStoreDamaged && $0.severity == .attention })
+        }
+    }
+
+    @Test func anOlderHeadStartsAComparison() async throws {
+        try await withIdleDisk { (home, place, owner) async throws in
+            let old = place.content.files
+            try await home.backUp()
+            let listedAt = try await owner.storeStatuses()?.first?.listedAt
+            place.change { $0.files = old }
+            place.blobs.stamp.set(1)
+            try await home.time.sleep(for: .seconds(3))
+            let status = try #require(try await owner.storeStatuses()?.first)
+            #expect(status.state == .attached && !status.isCurrent && status.listedAt != listedAt)
+        }
+    }
+
+    @Test func aDiskSleepsAgainAfterAHarmlessChange() async throws {
+        try await withIdleDisk { (home, place, owner) async throws in
+            let holder = owner.context.stores.all.first?.holder
+            place.blobs.stamp.set(1)
+            #expect(try await accessesInAnIdleHour(to: place.blobs, in: home) == 0)
+            #expect(owner.context.stores.all.first?.holder === holder)
+        }
+    }
+
     @Test func anEjectedDiskIsTakenBackAfterAnHour() async throws {
         try await withIdleDisk { home, _, owner in
             #expect(try await home.perform(EjectStoreRequest("usb")).state == .ejected)

@@ -105,6 +105,9 @@ struct BlobLayout: Sendable {
         return ((try? directory.status().links) ?? 0) > 0
     }
 
+    /// Whether `read` has found all directories, so that it may be written to.
+    var isComplete: Bool { !(shards + [quarantine]).contains { $0.number == root.number } }
+
     /// Why the marker cannot be read; nil if it can, or is not there.
     var markerError: Errno? {
         do { _ = try BlobMarker.read(in: root) } catch { return error }

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudSystem
 import Synchronization
 
@@ -20,13 +21,16 @@ final class DiskActivity: Sendable {
     }
 
     private let folders: [SystemPath]
+    private let store: SystemPath?
     private let watchdog: DiskWatchdog
     private let state = Mutex(State())
 
     private static let pool = BlockingPool(label: "quloud.disk.activity", width: 1)
     private static let mountsReadEvery: Duration = .seconds(10)
 
-    init(of folders: [SystemPath], under watchdog: DiskWatchdog) {
+    /// - Parameter store: one of the folders, in which deleted packs and catalog heads count too.
+    init(of folders: [SystemPath], store: SystemPath? = nil, under watchdog: DiskWatchdog) {
+        self.store = store
         self.folders = folders
         self.watchdog = watchdog
     }
@@ -36,10 +40,21 @@ final class DiskActivity: Sendable {
         await Self.pool.run { [self] in countChanges() + watchdog.uses }
     }
 
+    /// As `WatchedDisk.changeStamp`.
+    func changeStamp() async -> Int {
+        await Self.pool.run { [self] in countChanges() }
+    }
+
     /// Call it before looking at the disk, so that no later change is missed. Blocks.
     func watch() {
         guard state.withLock({ $0.isWanted && $0.watch == nil }) else { return }
         let folders = FolderWatch(folders)
+        if let store, FileAccess.exists(store.text) {
+            for name in (0...UInt8.max).map({ Hex.encode([$0]) }) + ["heads"] {
+                folders.watchDeletions(in: store + Array("/\(name)".utf8))
+                watchdog.noteProgress(of: .look)
+            }
+        }
         let watch = Watch(folders: folders, devices: Self.devices(under: folders))
         state.withLock { $0.watch = $0.watch ?? watch }
     }

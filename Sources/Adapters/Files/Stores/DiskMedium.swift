@@ -6,7 +6,7 @@ import Synchronization
 
 /// An own store in a folder of a disk that may come and go. Only `create` makes its folder, so an empty mount point is
 /// never written to.
-package final class DiskMedium: StoreMedium, SleepingDisk {
+package final class DiskMedium: StoreMedium, WatchedDisk {
     /// Where the parts of a store are.
     struct Layout: Sendable, Equatable {
         let folder: String
@@ -48,7 +48,7 @@ package final class DiskMedium: StoreMedium, SleepingDisk {
             let folders = ["", "/\(Self.folderName)", "/quloud", "/quloud/blobs"].map { SystemPath((place + $0).utf8) }
             let new = Access(
                 watchdog: watchdog, threads: DiskThreads("quloud.store", width: 1, watchdog: watchdog),
-                activity: DiskActivity(of: folders, under: watchdog))
+                activity: DiskActivity(of: folders, store: folders[1], under: watchdog))
             accesses[place] = new
             return new
         }
@@ -70,6 +70,8 @@ package final class DiskMedium: StoreMedium, SleepingDisk {
     }
 
     package func activityStamp() async -> Int? { await access.activity.stamp() }
+
+    package func changeStamp() async -> Int? { await access.activity.changeStamp() }
 
     package func identity() async throws(BlobStoreError) -> NodeID? {
         // An earlier medium may have left a call behind.

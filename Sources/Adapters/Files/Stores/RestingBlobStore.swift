@@ -73,10 +73,15 @@ final class RestingBlobStore: BlobStore {
             let absent = BlobStoreError(.absent, "the store is no longer in \(place)")
             guard let layout = known.layout, !known.isClosed else { throw absent }
             do {
-                let completes = toWrite && !known.isComplete
-                let open = try FileBlobStore(
-                    Array(layout.packs.utf8), expecting: layout.marker, completing: completes, threads: threads)
-                state.withLock { if !$0.isClosed { ($0.open, $0.isComplete) = (open, $0.isComplete || completes) } }
+                func opened(completing: Bool) throws -> FileBlobStore {
+                    try FileBlobStore(
+                        Array(layout.packs.utf8), expecting: layout.marker, completing: completing, threads: threads)
+                }
+                var open = try opened(completing: toWrite && !known.isComplete)
+                // Directories may have been deleted during the rest.
+                if toWrite, !open.layout.isComplete { open = try opened(completing: true) }
+                let isComplete = toWrite || known.isComplete && open.layout.isComplete
+                state.withLock { if !$0.isClosed { ($0.open, $0.isComplete) = (open, isComplete) } }
                 return open
             } catch let refusal as StoreRefusal {
                 throw refusal.reason == .readOnly

@@ -5,3 +5,9 @@ package protocol SleepingDisk: Sendable {
     /// Nil if the store is not watched.
     func activityStamp() async -> Int?
 }
+
+/// A disk that tells the changes to a store apart from its use.
+package protocol WatchedDisk: SleepingDisk {
+    /// As `activityStamp`, but reading the store leaves it alone. The kernel does not say who made a change.
+    func changeStamp() async -> Int?
+}

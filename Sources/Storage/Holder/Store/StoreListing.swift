@@ -17,6 +17,28 @@ package struct StoreListing: Sendable {
         }
     }
 
+    /// Whether a pack is gone among a few that the index counts on. Which ones are tried changes with the time.
+    package func missesSampledPack() async throws -> Bool {
+        for pack in try await sample() where try await context.blobs.size(of: pack) == nil {
+            // It may have been emptied and deleted since.
+            if try await context.index.holdings(in: [pack]).contains(where: \.state.isWhole) { return true }
+        }
+        return false
+    }
+
+    /// All packs of a small store, or else two from each sixteenth of the names.
+    private func sample() async throws -> [PackID] {
+        let first = try await context.index.packs(.after(nil), limit: 33).map(\.pack)
+        guard first.count > 32 else { return first }
+        let offset = String(String(context.time.now.milliseconds.magnitude, radix: 16).reversed())
+        var packs: [PackID] = []
+        for part in 0..<16 {
+            let start = (String(part, radix: 16) + offset + String(repeating: "0", count: 64)).prefix(64)
+            packs += try await context.index.packs(.after(PackID(hex: String(start))), limit: 2).map(\.pack)
+        }
+        return packs.isEmpty ? first : packs
+    }
+
     /// Those of the chunks that the index has a sound row for.
     package func held(among chunks: [ChunkID]) async throws -> Set<ChunkID> {
         Set(try await context.index.holdings(of: chunks).filter { $0.value.contains(where: \.state.isWhole) }.keys)

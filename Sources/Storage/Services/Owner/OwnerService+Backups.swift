@@ -13,6 +13,8 @@ extension OwnerService {
         observer: @escaping Observer
     ) async throws -> BackupResult {
         let tree = source ?? task.view(of: tree)
+        // The backup will not store again what the catalog says is there.
+        await self.context.stores.checkDisks.value()
         let context = await workContext(with: settings)
 
         var task = task

@@ -78,16 +78,35 @@ struct StoreComparison: Sendable {
     /// A store that has lost its head is behind, and so gets it again. Its other small files are mended at once.
     /// - Parameter isThorough: also reads the earlier heads.
     func checkHead(isThorough: Bool = false) async throws {
-        guard store.role != nil, holder.writeObstacle == nil,
-            let given = try await context.catalog.acknowledgedHeads()[store.id],
-            context.stores[store.id]?.record.owner == context.keys.headKey
-        else { return }
-        if try await holder.heads.readAgain(context.keys.headKey) < given {
+        guard let given = try await acknowledgedHead() else { return }
+        if try await readHead() < given {
             try await context.catalog.noteHead(given, keptBy: [], notBy: [store.id])
         }
         // A store that cannot be written to says so with the next head.
         try? await holder.seal(for: context.keys)
         if isThorough { try await holder.heads.checkAll(context.keys.headKey) }
+    }
+
+    /// A spot check: whether the store lacks the head that it acknowledged, or one of a few packs.
+    func findsLoss() async throws -> Bool {
+        if let given = try await acknowledgedHead(), try await readHead() < given { return true }
+        return try await listing.missesSampledPack()
+    }
+
+    /// The number of the newest head that can be read now.
+    @discardableResult
+    func readHead() async throws -> UInt64 {
+        let sequence = try await holder.heads.readAgain(context.keys.headKey)
+        context.stores.change(store.id) { $0.foundHead = sequence }
+        return sequence
+    }
+
+    /// Nil if there is none, or the store could not be given it again.
+    private func acknowledgedHead() async throws -> UInt64? {
+        guard store.role != nil, holder.writeObstacle == nil,
+            context.stores[store.id]?.record.owner == context.keys.headKey
+        else { return nil }
+        return try await context.catalog.acknowledgedHeads()[store.id]
     }
 
     private func lose(_ replicas: [Replica]) async throws -> Int {

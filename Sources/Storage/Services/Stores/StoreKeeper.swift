@@ -38,6 +38,7 @@ package actor StoreKeeper {
             sockets[store.id] = (socket, Task { [opener] in await socket.run(polls: opener.isDaemon) })
         }
         context.stores.lookAgain.set { [weak self] in await self?.lookAgain() }
+        context.stores.checkDisks.set { [weak self] in await self?.checkDisks() }
         context.stores.examineSources.set { [weak self] in try await self?.examineSources(of: $0) }
     }
 
@@ -58,8 +59,18 @@ package actor StoreKeeper {
         for id in sockets.keys.sorted() { await stop(id) }
     }
 
-    private func lookAgain() async {
-        let looks = sockets.sorted { $0.key < $1.key }.map { ($0.value.socket, $0.value.socket.askForLook()) }
+    private func checkDisks() async {
+        // A command has only just opened its stores, and compared them.
+        guard opener.isDaemon else { return }
+        let disks = context.stores.attached.filter { !$0.store.site.isBucket }.compactMap { sockets[$0.id]?.socket }
+        for disk in disks { await disk.expectSpotCheck() }
+        await look(at: disks)
+    }
+
+    private func lookAgain() async { await look(at: sockets.sorted { $0.key < $1.key }.map(\.value.socket)) }
+
+    private func look(at sockets: [StoreSocket]) async {
+        let looks = sockets.map { ($0, $0.askForLook()) }
         let start = context.time.uptime
         for (socket, number) in looks {
             // Time that earlier work has waited for a busy store counts too.

@@ -60,10 +60,8 @@ struct StoreOpener: Sendable {
         // Before the store is used, and so before anything can empty its trash.
         if mayWrite, store.role != nil { try await comparison.findUnlisted() }
         try await comparison.checkHead()
-        // A recovery needs the heads, and a holder that cannot read them just stays silent.
-        if index == .new, try await context.catalog.head() == nil {
-            _ = try await holder.heads.readAgain(context.keys.headKey)
-        }
+        // The catalog may be lost. A recovery needs the heads, and a holder that cannot read them just stays silent.
+        if try await context.catalog.head() == nil { try await comparison.readHead() }
         guard context.settings.readsOnly else { return }
         // The machine that writes puts its packs there before its head. A failure shows when a chunk is read.
         holder.heads.onNews.set { [weak holder, context, note] in

@@ -28,6 +28,9 @@ actor StoreSocket {
     private var isDoubted = false
     /// A holder has found most packs missing, and the store has not been listed since.
     private var missesPacks = false
+    /// From `WatchedDisk`, before the last look.
+    private var changeStamp: Int?
+    private var isSpotCheckDue = false
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
     private var sleep = SleepRule()
     private nonisolated let looks = Latest(Looks())
@@ -45,6 +48,9 @@ actor StoreSocket {
         looks.update { $0.asked += 1 }
         return looks.value.asked
     }
+
+    /// Has the next look check the store's content too.
+    func expectSpotCheck() { isSpotCheckDue = true }
 
     nonisolated func hasLooked(_ number: Int) -> Bool { looks.value.done >= number }
 
@@ -100,6 +106,7 @@ actor StoreSocket {
     private func look() async -> Duration {
         guard let known = context.stores[id] else { return Self.diskPause }
         do {
+            try await noteChanges()
             try await follow(known)
             backoff.reset()
             lastFailure = nil
@@ -142,6 +149,11 @@ actor StoreSocket {
             await detach(as: .opening)
             return try await follow(known)
         }
+        if try await failsSpotCheck(known) {
+            tell(.ownStoreDetached, "files are missing from it, so it is compared with the catalog")
+            await detach(as: .opening)
+            return try await follow(known)
+        }
         let medium = try currentMedium()
         if open == nil { try await attach(known, on: medium) }
         // A command closes everything when it ends.
@@ -161,6 +173,27 @@ actor StoreSocket {
         if isDoubted { return true }
         guard holder.writeObstacle != StoreHolder.readOnly else { return false }
         return await medium?.writeObstacle() != holder.writeObstacle
+    }
+
+    private func noteChanges() async throws {
+        guard opener.isDaemon, !site.isBucket, let disk = try currentMedium() as? any WatchedDisk else { return }
+        let stamp = await disk.changeStamp()
+        if stamp != changeStamp { (changeStamp, isSpotCheckDue) = (stamp, true) }
+    }
+
+    /// Opening the store again finds out what exactly it has lost, and makes the folders that are missing.
+    private func failsSpotCheck(_ known: KnownStore) async throws -> Bool {
+        // Another machine may prune a store that is only read.
+        guard isSpotCheckDue, let holder = open, holder.writeObstacle != StoreHolder.readOnly,
+            holder.medium.delay.value == nil
+        else { return false }
+        isSpotCheckDue = false
+        do { return try await StoreComparison(context, known.store, holder, note: opener.note).findsLoss() } catch {
+            try Task.checkCancellation()
+            // A folder of packs was deleted while it was open. Other errors are for the work that meets them to judge.
+            guard let error = error as? BlobStoreError else { return false }
+            return error.kind == .absent && error.cause == nil
+        }
     }
 
     private func noteAbsence(of known: KnownStore, finding other: NodeID?) async throws {
@@ -215,6 +248,7 @@ actor StoreSocket {
 
     private func attach(_ known: KnownStore, on medium: any StoreMedium) async throws {
         apply(.opening)
+        isSpotCheckDue = false
         // Opening fails unless the store is still there, so this is not the id of the mount point.
         let fileSystem = site.isBucket ? "\(site.endpoint) \(site.place)" : try await medium.fileSystemID()
         // A store in a new place may be an incomplete copy.

@@ -51,7 +51,7 @@ package final class InMemoryStorePlace: Sendable {
     package func medium() -> any StoreMedium { isBucket ? InMemoryBucket(self) : InMemoryMedium(self) }
 }
 
-private class InMemoryMedium: StoreMedium, SleepingDisk, @unchecked Sendable {
+private class InMemoryMedium: StoreMedium, WatchedDisk, @unchecked Sendable {
     // SAFETY: immutable, and not final only for the sake of its one subclass.
     let place: InMemoryStorePlace
     let delay = Latest<BlobStoreError?>(nil)
@@ -62,6 +62,7 @@ private class InMemoryMedium: StoreMedium, SleepingDisk, @unchecked Sendable {
     var blobs: any BlobStore { place.blobs }
 
     func activityStamp() -> Int? { place.blobs.stamp.value }
+    func changeStamp() -> Int? { place.blobs.stamp.value }
 
     func identity() throws(BlobStoreError) -> NodeID? {
         if place.isBucket { return try present().id }

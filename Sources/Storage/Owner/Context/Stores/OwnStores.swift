@@ -26,6 +26,8 @@ package struct KnownStore: Sendable {
     package var freeBytes: Int64?
     /// Files of a disk are open, so it cannot be unmounted.
     package var isInUse = false
+    /// The number of its newest catalog head, when this process last read that; 0 if it found none.
+    package var foundHead: UInt64 = 0
     let destinations: SharedDestinationTable
 
     package var id: NodeID { store.id }
@@ -77,6 +79,8 @@ package final class OwnStores: Sendable {
     package let known = Latest<[KnownStore]>([])
     /// Looks for stores that have come, and returns once those are open.
     package let lookAgain = Latest<@Sendable () async -> Void>({})
+    /// Spot-checks the open disks, and returns once those that have lost something are compared with the catalog.
+    package let checkDisks = Latest<@Sendable () async -> Void>({})
     /// Notes which of the open disks also have the files of a new snapshot.
     package let examineSources = Latest<@Sendable (Snapshot) async throws -> Void>({ _ in })
     let saving = AsyncLock()
