@@ -3,7 +3,7 @@ import QuloudServices
 
 extension Recoverability {
     /// One row for each set and log. A database gets one if it would not survive the loss of this machine.
-    func table(_ time: TimeText, isUnchecked: Bool = false) -> String {
+    func table(_ time: TimeText, isUnchecked: Bool = false, stores: [StoreStatus] = []) -> String {
         var table = Table([
             ("backup", .left), ("last complete", .left), ("restorable", .left), ("from the phrase", .left),
             ("without this site", .left), ("holders to spare", .right),
@@ -25,7 +25,19 @@ extension Recoverability {
                 answer(item.survivesSiteLoss), item.spareHolders < 0 ? "–" : HumanText.number(item.spareHolders),
             ])
         }
-        return table.text
+        return table.text + (sameDiskReason(stores).map { "\n" + $0 } ?? "")
+    }
+
+    /// Such a store passes its rehearsal, which would seem to contradict the table.
+    private func sameDiskReason(_ stores: [StoreStatus]) -> String? {
+        let local = Set(stores.filter(\.sharesDisk).map(\.name))
+        let exposed = backups.filter { item in
+            guard !item.survivesMachineLoss, item.rehearsal != .failed, item.isUnchecked != true else { return false }
+            return item.onlyOnSourceDisk != nil || !local.isDisjoint(with: item.stores ?? [])
+        }
+        guard !exposed.isEmpty else { return nil }
+        return "from the phrase is NO for \(HumanText.shortList(exposed.map(\.title))): a store on the same disk as "
+            + "this node or its files would be lost with them, even if it passes a rehearsal"
     }
 }
 

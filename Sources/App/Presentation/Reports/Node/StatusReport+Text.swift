@@ -14,7 +14,8 @@ extension StatusReport {
             parts.append(owner.facts(time).text)
             if !owner.sets.isEmpty { parts.append(owner.setTable(time)) }
             if let recoverability = owner.recoverability, !recoverability.backups.isEmpty {
-                parts.append(recoverability.table(time, isUnchecked: owner.isUnchecked == true))
+                parts.append(
+                    recoverability.table(time, isUnchecked: owner.isUnchecked == true, stores: owner.stores ?? []))
             }
             if let rehearsals = owner.rehearsals { parts.append(rehearsals.table(time)) }
             if let stores = owner.stores { parts.append(stores.table(time)) }
