@@ -36,6 +36,13 @@ import Testing
                 "all 1,217 chunks are on 3 holders, not counting 17 accepted as lost"))
     }
 
+    @Test func fewerReplicasAreSuggestedOnlyWhereThatHelps() {
+        var owner = with(Samples.owner) { ($0.quorum, $0.holders) = (2, [$0.holders[0]]) }
+        #expect(owner.shortageHint.contains("owner.replicas 1"))
+        owner.quorumForPieces = 2
+        #expect(!owner.shortageHint.contains("owner.replicas"))
+    }
+
     @Test func aForkThatAWitnessShowedNeedsAttention() {
         let fork = OwnerStatus.Fork(node: Samples.id, foundAt: 0, own: "one", other: "another")
         let (severity, verdict) = worst { $0.witnessing.forks = [fork] }

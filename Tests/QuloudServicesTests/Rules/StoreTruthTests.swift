@@ -120,6 +120,44 @@ import Testing
         }
     }
 
+    @Test func aStoreIsNotUpToDateBeforeTheFirstSnapshot() async throws {
+        try await withDisk { disk in
+            let status = try await disk.status()
+            for text in [[status].table(disk.time), status.ejection(disk.time)] {
+                #expect(text.contains("no snapshot yet") && !text.contains("up to date"), "\(text)")
+            }
+        }
+    }
+
+    @Test func aHeadThatTheCatalogLacksIsAnAlarmOnAttach() async throws {
+        try await withDisk { (disk) async throws in
+            let keys = disk.owner.context.keys
+            let record = CatalogHead(
+                key: keys.headKey, sequence: 3, previous: Bytes32(), issued: disk.home.time.now, sealedContent: [1]
+            ).signed(by: keys.head)
+            let heads = StoreHeads(on: disk.place.medium())
+            let now = disk.home.time.now
+            try #require(try await heads.keep(record, for: keys.headKey, vouchedBy: [], replacing: nil, at: now))
+            disk.place.setPlugged(true)
+            await disk.look()
+            let finding = try #require(try await disk.home.findings().first { $0.name == .historyOld })
+            #expect(finding.severity == .attention && finding.hint.contains("quloud fix catalog"))
+            let status = try await disk.status()
+            #expect(!status.isCurrent && [status].table(disk.time).contains("catalog lacks"))
+        }
+    }
+
+    @Test func statusSaysWhyAStoreOnTheSameDiskDoesNotCount() async throws {
+        try await withDisk { (disk) async throws in
+            try await disk.backUp("/letters", 1000, seed: 1)
+            for sharesDisk in [false, true] {
+                try await disk.owner.context.note(about: disk.id) { $0.sharesDisk = sharesDisk }
+                let text = try await disk.home.perform(StatusRequest()).examined(disk.time).text(disk.time)
+                #expect(text.contains("from the phrase is NO for") == sharesDisk, "\(text)")
+            }
+        }
+    }
+
     @Test func aLookDoesNotEndTheWaitForABlockedCall() async throws {
         try await withDisk { disk in
             let medium = try #require(disk.owner.context.stores[disk.id]?.holder).medium

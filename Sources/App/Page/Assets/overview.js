@@ -63,15 +63,16 @@ function figures() {
 }
 
 /** @type {(store: OwnStore) => string} */
-function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks, staleSince, rehearsalFailedAt }) {
+function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks, staleSince, rehearsalFailedAt, isAhead, hasNoSnapshot }) {
   if (destination?.cause) return `${destinationState(destination)}: ${destination.cause}`;
   if (problem) return "Needs attention";
   if (isReadOnly) return "Only read";
+  if (isAhead) return "Has backups that this machine's catalog lacks";
   const stale = rehearsalFailedAt ? "failed its rehearsal" : staleSince && (staleSince > overview.now ? "last backup at an unknown time" : `no backup since ${date(staleSince)}`);
-  const age = isCurrent ? stale || "up to date" : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
+  const age = isCurrent ? stale || (hasNoSnapshot ? "no snapshot yet" : "up to date") : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
   if (state === "unplugged" || state === "ejected") return `${state === "ejected" ? "Ejected" : "Unplugged"}; ${age}`;
   if (!isCurrent) return `Catching up; ${count(lackingChunks, "chunk")} to go`;
-  return `${stale ? `Caught up, but ${stale}` : "Up to date"}${mayUnplug ? "; can be unmounted" : ""}`;
+  return `${stale ? `Caught up, but ${stale}` : hasNoSnapshot ? "No snapshot yet" : "Up to date"}${mayUnplug ? "; can be unmounted" : ""}`;
 }
 
 /** @type {() => Child} */

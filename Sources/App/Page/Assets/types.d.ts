@@ -47,7 +47,7 @@ interface Destination { state: string; cause?: string; since?: number }
 interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
   isCurrent: boolean; isReadOnly: boolean; currentAt?: number; staleSince?: number; mayUnplug: boolean; destination?: Destination;
-  rehearsalFailedAt?: number;
+  rehearsalFailedAt?: number; isAhead?: boolean; hasNoSnapshot?: boolean;
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;

@@ -96,7 +96,9 @@ extension OwnerStatus {
             findings.append(Finding(.note, .notChecked, "the holders have not been checked since the node started"))
         }
         if let historyProblem {
-            findings.append(Finding(.attention, .historyOld, historyProblem, hint: HistoryError.advice))
+            let isEmpty = snapshots == 0 && hasForgotten != true
+            let hint = isEmpty ? HistoryError.adviceWhenEmpty : HistoryError.advice
+            findings.append(Finding(.attention, .historyOld, historyProblem, hint: hint))
         }
         if let fork = witnessing.forks.last {
             findings.append(

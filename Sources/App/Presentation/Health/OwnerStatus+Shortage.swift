@@ -43,7 +43,8 @@ extension OwnerStatus {
         let usual =
             "the running node uploads more replicas once enough holders are online and have space; "
             + "run `quloud repair` to try now"
-        guard (1..<max(quorum, 1)).contains(holders.count) else { return usual }
+        // A recovery does not know all holders yet, and erasure coding overrides a lower setting.
+        guard awaitedSources == nil, holders.count >= quorumForPieces ?? 1, holders.count < quorum else { return usual }
         let replicas = String(holders.count)
         return usual
             + "; if no more members will join, run `quloud config set owner.replicas \(Wording.argument(replicas))`"

@@ -24,7 +24,7 @@ extension StoreStatus {
                 .attention, .ownStoreAway, "store \(name) is \(state.rawValue), and \(since)",
                 "plug it in and mount it on \(place); if it is gone, run `quloud stores remove \(Wording.argument(name))`"
             )
-        } else if problem == nil, !isAway, hasBackups, !isCurrent {
+        } else if problem == nil, !isAway, hasBackups, !isCurrent, isAhead != true {
             add(
                 isOverdue(time) && state == .unchecked ? .attention : .note, .ownStoreBehind,
                 "store \(name) is behind\(lack), and \(since)",

@@ -116,15 +116,16 @@ extension HistoryError: ExplainedError {
     package static let advice =
         "if another machine uses this recovery phrase, stop it; then stop this node and run `quloud recover` to "
         + "bring this data directory up to date"
+    /// The same for a catalog that has no history at all.
+    package static let adviceWhenEmpty =
+        "if another machine uses this recovery phrase, stop it; then stop this node and run `quloud fix catalog`"
 
     package var failure: Failure {
         switch self {
         case .behind(0, let found):
             Failure(
                 .history, "this machine's catalog is empty, but holders have catalog head \(found)",
-                hint:
-                    "if another machine uses this recovery phrase, stop it; then stop this node and run `quloud fix catalog`"
-            )
+                hint: Self.adviceWhenEmpty)
         case .behind(let known, let found):
             other("holders have catalog head \(found), this machine has \(known)")
         case .forked(let head): other("holders have a different catalog head \(head)")

@@ -22,7 +22,7 @@ extension OwnerService {
             endedLeases: try await RenewLeases(context).ended(atMost: 1000),
             headCopies: try await context.catalog.headKeepers().count, audit: try await context.catalog.lastAudit(),
             next: try await context.catalog.nextAuditDue(),
-            quorum: context.settings.copies, historyProblem: history.problem, clock: context.clock,
+            quorum: context.settings.copies, historyProblem: try await historyProblem(), clock: context.clock,
             broker: context.broker, grace: context.settings.grace, leaving: context.destinations.table.leaving,
             sets: sets.reports(among: try await context.catalog.snapshots(), time: context.time),
             drills: drills, drillWithin: context.settings.drillWithin,
@@ -35,6 +35,7 @@ extension OwnerService {
             let unsent = try await context.unsentHistory().count
             status.chunksWithoutReplica = max(0, summary.chunksWithoutReplica - unsent)
         }
+        status.quorumForPieces = context.settings.pieces.map { $0.spare + 1 }
         status.chunksInPieces = summary.chunksInPieces
         status.recoverability = try await recoverability(without: unreachable)
         status.spare = status.recoverability?.backups.map { max($0.storedSpareHolders, 0) }.min()

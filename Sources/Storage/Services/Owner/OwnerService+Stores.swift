@@ -34,6 +34,28 @@ extension OwnerService {
         return withHead.intersection(whole.map(\.id))
     }
 
+    /// The stores in which a newer catalog head was found than the catalog has.
+    func storesAhead() async throws -> [KnownStore] {
+        // Read before the catalog, which has each head of its own before any store does.
+        let stores = context.stores.all.filter { $0.store.role != nil && $0.foundHead > 0 }
+        guard !stores.isEmpty else { return [] }
+        let known = try await context.catalog.head()?.sequence ?? 0
+        return stores.filter { $0.foundHead > known }
+    }
+
+    /// Why the catalog is out of date; nil if nothing says so.
+    func historyProblem() async throws -> String? {
+        // A node that only reads, or is still recovering, fetches newer heads by itself.
+        guard let ahead = try await storesAhead().first, !context.settings.readsOnly, try await !awaitsSources() else {
+            return history.problem
+        }
+        guard let known = try await context.catalog.head()?.sequence else {
+            return "this machine's catalog is empty, but store \(ahead.store.name) has backups "
+                + "(catalog head \(ahead.foundHead))"
+        }
+        return history.problem ?? HistoryError.behind(known: known, found: ahead.foundHead).failure.message
+    }
+
     /// Lists the packs of a store. Returns what could not be read.
     func list(_ known: KnownStore) async throws -> String? {
         guard let holder = known.holder else { return nil }
@@ -107,10 +129,14 @@ extension OwnerService {
         let isBackingUp = board.work.contains { $0.kind == .backup }
         let staleSince = try await staleSince()
         let rehearsals = try await rehearsalRecords()
+        let ahead = Set(try await storesAhead().map(\.id))
+        let hasSnapshots = try await !context.catalog.snapshots().isEmpty
         let statuses = context.stores.all.map { known in
             var status = StoreStatus(
                 known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey,
                 now: context.time.now)
+            if ahead.contains(known.id) { (status.isAhead, status.isCurrent) = (true, false) }
+            if !hasSnapshots { status.hasNoSnapshot = true }
             status.staleSince = staleSince?.milliseconds
             status.rehearsalFailedAt = rehearsals[known.id.description]?.failure?.at.milliseconds
             if isBackingUp, known.writable != nil { status.mayUnplug = false }

@@ -62,6 +62,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
         package var lost: Int
     }
     package var quorum: Int
+    /// The lowest `quorum` that `owner.pieces` allows, whatever `owner.replicas` is; nil without erasure coding.
+    package var quorumForPieces: Int?
     /// Chunks that are erasure-coded, regardless of the current setting.
     package var chunksInPieces = 0
     /// How many holders may fail, for the least redundant of the newest backups; nil if there is no backup.

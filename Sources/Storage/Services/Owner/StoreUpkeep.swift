@@ -15,8 +15,9 @@ actor StoreUpkeep {
         let stores = context.stores.writable
         guard !stores.isEmpty else { return false }
         let current = try await owner.currentStores()
+        let ahead = try await owner.storesAhead().map(\.id)
         // Only in memory, so that the disks may sleep. It is saved when the store goes.
-        for store in stores where current.contains(store.id) {
+        for store in stores where current.contains(store.id) && !ahead.contains(store.id) {
             context.stores.change(store.id) { $0.record.currentAt = context.time.now }
         }
         let holders = context.stores.attached.compactMap(\.attached)

@@ -85,6 +85,10 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var label: String?
     /// The UUID of that file system; nil if it is not known.
     package var uuid: String?
+    /// It has a newer catalog head than this machine's catalog; nil otherwise.
+    package var isAhead: Bool?
+    /// The node has no snapshot that the store could have; nil otherwise.
+    package var hasNoSnapshot: Bool?
 
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }

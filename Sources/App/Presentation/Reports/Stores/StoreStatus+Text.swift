@@ -42,9 +42,12 @@ extension StoreStatus {
     /// As after a recovery from elsewhere: nothing is known of its content.
     var isUnseen: Bool { state != .attached && listedAt == nil && currentAt == nil && chunks == 0 }
 
+    private static let ahead = "has backups that this machine's catalog lacks"
+
     private func currentState(_ time: TimeText) -> String {
         if rehearsalFailedAt != nil { return "caught up, but FAILED its rehearsal" }
         if lackingChunks > 0 { return "caught up, but lacks \(HumanText.count(lackingChunks, "chunk"))" }
+        if hasNoSnapshot == true { return "no snapshot yet" }
         return staleSince.map { "caught up, but the last backup was \(time.ago($0))" } ?? "up to date"
     }
 
@@ -52,16 +55,18 @@ extension StoreStatus {
         if isAway { return "is \(state.rawValue)" }
         if problem != nil { return isFull ? "is full" : "has failed" }
         if destination?.state == .busy { return "is busy" }
+        if isAhead == true { return Self.ahead }
         if lackingChunks > 0 { return "lacks \(HumanText.count(lackingChunks, "chunk"))" }
         guard isCurrent else { return "is behind" }
         if rehearsalFailedAt != nil { return "failed its rehearsal" }
+        if hasNoSnapshot == true { return "has no snapshot yet" }
         return staleSince == nil ? "is up to date" : "has no recent backup"
     }
 
     func summary(_ time: TimeText) -> String {
         let behind = currentAt.map { "last up to date \(time.ago($0))" } ?? "no complete replica yet"
         let age = isUnseen ? "not seen by this machine yet" : isCurrent ? currentState(time) : behind
-        let content = isReadOnly ? "only read" : age
+        let content = isReadOnly ? "only read" : isAhead == true ? Self.ahead : age
         if let destination, destination.state == .emptied { return destination.text(time) }
         if let destination, destination.state == .busy, destination.cause != nil {
             return "\(destination.text(time)); \(content)"
@@ -74,7 +79,9 @@ extension StoreStatus {
         case .unchecked: return "not looked at; \(content)"
         case .attached:
             if problem != nil { return "\(isFull ? "FULL" : "READ-ONLY"); \(content)" }
-            if !isCurrent, !isReadOnly { return "catching up, \(HumanText.count(lackingChunks, "chunk")) to go" }
+            if !isCurrent, !isReadOnly, isAhead != true {
+                return "catching up, \(HumanText.count(lackingChunks, "chunk")) to go"
+            }
             guard bucket == nil else { return content }
             return
                 "\(content); \(mayUnplug ? "can be unmounted and unplugged" : "in use, so eject it before unplugging")"
@@ -103,9 +110,9 @@ extension StoreStatus {
         let name = SafeText.line(name)
         guard state != .unplugged else { return "\(name) is not plugged in" }
         let age = currentAt.map { "was last up to date \(time.ago($0))" } ?? "has no complete replica yet"
-        let hasCaveat = lackingChunks > 0 || staleSince != nil || rehearsalFailedAt != nil
+        let hasCaveat = lackingChunks > 0 || staleSince != nil || rehearsalFailedAt != nil || hasNoSnapshot == true
         let current = hasCaveat ? "has " + currentState(time) : "is up to date"
-        let content = isReadOnly ? "is closed" : isCurrent ? current : age
+        let content = isReadOnly ? "is closed" : isAhead == true ? Self.ahead : isCurrent ? current : age
         return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"
     }
 }
