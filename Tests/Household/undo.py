@@ -70,9 +70,26 @@ def story(internet):
         nas.sudo(failure.says(r"`(quloud restores undo \w+)`")[1])
         expect(shell("ls -A /mnt/small/srv/films") == before, "neither the added files nor that beginning remain")
 
+    def what_is_in_a_folders_place_is_named():
+        shell("mkdir -p /srv/t/e /srv/t/l /srv/elsewhere; cd /srv/t; echo c >e/c; echo c >l/c; cp -a l/c ../elsewhere")
+        nas.sudo("quloud backup /srv/t")
+        shell("cd /srv/t; rm -r e l; echo precious >e; ln -s ../elsewhere l")
+        restore = "quloud restore latest --to / --overwrite"
+        for option in ["", "--no-undo", "--delete"]:
+            outcome = nas.sudo(f"{restore} {option} --dry-run")
+            outcome.says("would replace /srv/t/e\n")
+            outcome.says("would replace /srv/t/l\n")
+        changes = nas.json(f"{restore} --delete --dry-run")[-1]
+        expect(changes["replaced"]["count"] == 2 and changes["added"]["count"] == 2, f"no link is followed: {changes}")
+        outcome = nas.sudo(restore)
+        outcome.says("replaced 2 files or links with folders:\n  /srv/t/e\n  /srv/t/l")
+        nas.sudo(outcome.says(r"`(quloud restores undo \w+)`")[1])
+        expect(shell("cat /srv/t/e").strip() == "precious", "the undo returns the file")
+
     yield a_lifted_exclusion_deletes_nothing
     yield overwriting_can_be_undone
     yield an_undo_removes_a_new_target
     yield a_dry_run_of_everything_counts_what_the_restore_writes
     yield overwriting_works_where_the_old_files_do_not_fit
     yield a_restore_that_fills_the_disk_is_undone
+    yield what_is_in_a_folders_place_is_named

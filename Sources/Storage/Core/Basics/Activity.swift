@@ -75,6 +75,10 @@ package struct RestoreProgress: Sendable, Equatable {
     package var incomplete = 0
     /// The first entries that were not restored. A folder stands for its content.
     package var failures: [FailedEntry] = []
+    /// Files and links that had the name of a saved folder, and made way for it.
+    package var displaced = 0
+    /// The paths of the first of those.
+    package var displacedPaths: [[UInt8]] = []
     /// Some entry was not restored for want of permission.
     package var wasDenied = false
 

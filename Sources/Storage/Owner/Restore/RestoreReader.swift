@@ -228,10 +228,12 @@ actor RestoreReader {
     /// What was there keeps its attributes, unless it is to be overwritten and not only on the way to what is.
     private func directory(_ path: TreePath, _ attributes: EntryAttributes) async throws {
         let isReset = target.overwrites && isSelected(path)
+        let old = isReset && mayBeThere(path) ? try? await target.look(at: path)?.kind : nil
         guard let origin = try await writer.makeDirectory(path, isReset: isReset, isAsked: isSelected(path)) else {
             lostDirectory = path
             return
         }
+        if let old, old != .directory { writer.noteDisplaced(path) }
         let isSet = origin != .found || isReset
         open.append(OpenDirectory(path: path, origin: origin, attributes: isSet ? attributes : nil))
     }

@@ -72,6 +72,14 @@ actor RestoreWriter {
                 + "with --to")
     }
 
+    /// A folder has taken the place of a file or link.
+    nonisolated func noteDisplaced(_ path: TreePath) {
+        progress.update {
+            $0.displaced += 1
+            if $0.displacedPaths.count < RestoreProgress.failuresMax { $0.displacedPaths.append(path.bytes) }
+        }
+    }
+
     /// A file more, of so many bytes.
     nonisolated func expect(_ size: Int64) {
         progress.update {

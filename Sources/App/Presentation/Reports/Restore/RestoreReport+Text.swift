@@ -27,7 +27,15 @@ extension RestoreReport {
         }
         return "restored \(HumanText.count(files, "file"))\(there), \(HumanText.bytes(Int(bytes))), from \(source) "
             + "into \(target) in \(HumanText.duration(took)) (\(HumanText.rate(bytes: Int(bytes), in: took)))"
-            + "\(each.joined())\(older)\(others ?? "")"
+            + "\(each.joined())\(older)\(displacement)\(others ?? "")"
+    }
+
+    private var displacement: String {
+        guard let displaced else { return "" }
+        let count = HumanText.count(displaced, "file or link with a folder", "files or links with folders")
+        let names = (displacedPaths ?? []).prefix(20).map { "\n  " + SafeText.line($0.text) }
+        let more = displaced > names.count ? "\n  and \(HumanText.number(displaced - names.count)) more" : ""
+        return "\nreplaced \(count):\(names.joined())\(more)"
     }
 
     /// The same for what somebody else shares.

@@ -21,7 +21,8 @@ struct ChangeForecast {
         let target = await owner.tree.resolvePresent(request.target.bytes)
         var tally = ChangeTally(
             tree: owner.tree, helper: try node.requiredHelper(),
-            forecast: fence.map { FenceForecast($0, tree: owner.tree) }, target: target, overwrites: request.overwrite)
+            forecast: fence.map { FenceForecast($0, tree: owner.tree) }, target: target, overwrites: request.overwrite,
+            view: TargetView(target, in: owner.tree))
         if listsReplaced { tally.listing = EntryListing(emit) }
         var warnings: [String] = []
         for part in parts {
@@ -49,10 +50,11 @@ private struct ChangeTally {
     var forecast: FenceForecast?
     let target: SystemPath
     let overwrites: Bool
+    var view: TargetView
     var report = RestoreChangesReport()
     var listing: EntryListing?
-    /// A folder that is not there, so that nothing in it needs a look.
-    var missing: TreePath?
+    /// A folder whose name is taken by an entry that stays, so that nothing in it is restored.
+    var blocked: TreePath?
     /// The folder of the last entry that needed space, and its place among the disks.
     var last: (folder: TreePath, disk: Int)?
     /// One for each disk.
@@ -61,15 +63,10 @@ private struct ChangeTally {
     /// - Returns: whether it would be written.
     mutating func add(_ entry: SnapshotEntry, _ attributes: EntryAttributes) async throws -> Bool {
         let place = target.appending(entry.path)
-        let found = missing?.contains(entry.path) == true ? nil : try? await tree.entry(at: place)
+        guard blocked?.contains(entry.path) != true else { return false }
+        let found = await view.look(for: entry)
         let absolute = TreePath(Array(place.dropFirst())) ?? .base
-        guard entry.kind != .directory else {
-            guard found == nil else { return false }
-            guard missing?.contains(entry.path) != true else { return true }
-            missing = entry.path
-            if await forecast?.refusesFolder(absolute) == true { report.refused.add(place, 0) }
-            return true
-        }
+        guard entry.kind != .directory else { return try await add(folder: entry, at: absolute, over: found) }
         let (kind, size) = (SourceEntry.Kind(entry.kind), entry.original == nil ? entry.size : 0)
         if found?.matches(entry, attributes) == true {
             // SQLite's log has the changes that a database's file lacks, and the restore moves it aside.
@@ -89,12 +86,37 @@ private struct ChangeTally {
             return false
         }
         if found == nil { report.added.add(place, size) } else { report.replaced.add(place, size) }
-        if found != nil, listing != nil {
-            let replaced = EntryReport(replacing: entry, in: target)
-            try await listing?.add(replaced)
-        }
-        try await count(size, in: missing.flatMap { $0.contains(entry.path) ? $0 : nil } ?? entry.path.parent)
+        if found != nil { try await list(replaced: entry) }
+        try await count(size, in: (view.missingFolder(above: entry.path) ?? entry.path).parent)
         return true
+    }
+
+    private mutating func add(folder entry: SnapshotEntry, at absolute: TreePath, over found: SourceEntry?)
+        async throws -> Bool
+    {
+        guard found?.kind != .directory else { return false }
+        guard view.missingFolder(above: entry.path) == nil else { return true }
+        let place = target.appending(entry.path)
+        let size = found?.kind == .file ? found?.stamp.size ?? 0 : 0
+        guard found == nil || overwrites else {
+            blocked = entry.path
+            report.kept.add(place, size)
+            return false
+        }
+        if await forecast?.refusesFolder(absolute, replacing: found) == true {
+            report.refused.add(place, 0)
+        } else if found != nil {
+            report.replaced.add(place, size)
+            try await list(replaced: entry)
+            try await count(0, in: entry.path.parent)
+        }
+        return true
+    }
+
+    private mutating func list(replaced entry: SnapshotEntry) async throws {
+        guard listing != nil else { return }
+        let replaced = EntryReport(replacing: entry, in: target)
+        try await listing?.add(replaced)
     }
 
     /// Replaced files are kept, so they free nothing.

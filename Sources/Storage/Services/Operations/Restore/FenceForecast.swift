@@ -11,9 +11,10 @@ struct FenceForecast {
 
     init(_ fence: RestoreFence, tree: any SourceTree) { (self.fence, self.tree) = (fence, tree) }
 
-    mutating func refusesFolder(_ path: TreePath) async -> Bool {
+    /// - Parameter old: the file or link that has its name.
+    mutating func refusesFolder(_ path: TreePath, replacing old: SourceEntry?) async -> Bool {
         if refused?.contains(path) == true { return true }
-        let isRefused = await refuses(path, isFolder: true)
+        let isRefused = old?.attributes.user == 0 ? true : await refuses(path, isFolder: old == nil)
         if isRefused { refused = path }
         return isRefused
     }

@@ -56,11 +56,16 @@ package struct RestorePreviewRequest: Operation {
         var brought: Set<TreePath> = []
         var listing = EntryListing(emit)
         var heirs = AccountHeirs()
+        var view = target.map { TargetView($0, in: owner.tree) }
         try await part.walk(selection, in: owner.browser) { entry in
             heirs.count(entry.attributes)
             if lists { try await listing.add(EntryReport(entry, base: choice.snapshot.base)) }
-            if listsReplaced == true, request.overwrite, entry.kind != .directory, let target,
-                let found = try? await owner.tree.entry(at: target.appending(entry.path)),
+            let found = await view?.look(for: entry)
+            if entry.kind == .directory {
+                guard let found, found.kind != .directory else { return }
+                report.existing += 1
+            }
+            if listsReplaced == true, request.overwrite, let target, let found,
                 !found.matches(entry, accounts.apply(to: entry.attributes))
             {
                 try await listing.add(EntryReport(replacing: entry, in: target))
@@ -70,7 +75,7 @@ package struct RestorePreviewRequest: Operation {
             guard entry.kind == .file, isFirst else { return }
             report.files += 1
             report.bytes += entry.size
-            if let target, (try? await owner.tree.resolve(target.appending(entry.path))) != nil { report.existing += 1 }
+            if found != nil { report.existing += 1 }
         }
         try await listing.flush()
         for warning in await heirs.warnings(annex, accounts, in: owner.context) {
@@ -87,7 +92,7 @@ package struct RestorePreviewReport: Codable, Sendable, Equatable {
     /// Regular files, counted as in a backup.
     package var files = 0
     package var bytes: Int64 = 0
-    /// Files whose name already exists in the target. Their contents were not compared.
+    /// Files whose name already exists in the target, and files or links in a folder's place. Contents were not compared.
     package var existing = 0
     /// With `--all`: each snapshot that would be restored. The counts above are their totals.
     package var parts: [RestoreReport.Part]?

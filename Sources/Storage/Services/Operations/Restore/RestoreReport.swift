@@ -30,6 +30,10 @@ package struct RestoreReport: Codable, Sendable, Equatable {
     package var shrunk: [Recoverability.ShrunkFolder]?
     /// What the snapshot lacks of the restored paths; nil if it is complete.
     package var caveats: SnapshotCaveats?
+    /// Files and links that were replaced by a saved folder of the same name; nil if there are none.
+    package var displaced: Int?
+    /// The first of those.
+    package var displacedPaths: [RawText]?
     /// With `--delete`: entries that were moved aside because the snapshot does not have them.
     package var deleted: Int?
     /// With `--delete`: such entries that stay, because the backup may have left them out.
@@ -69,6 +73,8 @@ extension RestoreReport {
         (problems, incomplete, missed) = (problems + one.problems, incomplete + one.incomplete, missed + one.missed)
         seconds += one.seconds
         if let more = one.kept { kept = (kept ?? 0) + more }
+        if let more = one.displaced { displaced = (displaced ?? 0) + more }
+        if let more = one.displacedPaths { displacedPaths = (displacedPaths ?? []) + more }
         wholeSets = (wholeSets ?? []) + (one.wholeSets ?? [])
         if let more = one.shrunk { shrunk = (shrunk ?? []) + more }
         if var more = one.caveats {

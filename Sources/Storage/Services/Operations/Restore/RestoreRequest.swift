@@ -169,6 +169,7 @@ package struct RestoreRequest: Operation {
         let (owner, tree) = (try node.owner(), try Self.openTarget(target, overwrite: overwrite, in: node))
         let caveats = try await chosen.warn(owner, emit: emit)
         let accounts = try await accounts(of: chosen.snapshot, owner, emit: emit)
+        let place = SystemPath.normalised(target.bytes)
         let (done, took) = try await owner.timed {
             do {
                 return try await node.learningFromFailures {
@@ -195,6 +196,12 @@ package struct RestoreRequest: Operation {
             seconds: took.inSeconds, wholeSets: isWhole && shrunk.isEmpty && !set.isEmpty ? [set] : nil,
             shrunk: shrunk.isEmpty ? nil : shrunk)
         report.kept = done.kept > 0 ? done.kept : nil
+        if done.displaced > 0 {
+            report.displaced = done.displaced
+            report.displacedPaths = done.displacedPaths.compactMap { TreePath($0) }.map {
+                RawText(bytes: place.appending($0))
+            }
+        }
         report.caveats = caveats.isEmpty ? nil : caveats
         if filter == nil, SystemPath.normalised(target.bytes).isEmpty {
             do { try await updateHold(after: done, of: chosen, isWhole: hasAllRoots, in: node) } catch {
