@@ -86,6 +86,18 @@ def story(internet):
         nas.sudo(outcome.says(r"`(quloud restores undo \w+)`")[1])
         expect(shell("cat /srv/t/e").strip() == "precious", "the undo returns the file")
 
+    def deleting_leaves_folders_their_saved_times():
+        shell("mkdir -p /srv/u/d; cd /srv/u; echo 1 >d/saved; touch -d 2020-01-01 . d")
+        times = "stat -c %y /srv/u /srv/u/d"
+        saved = shell(times)
+        nas.sudo("quloud backup /srv/u")
+        shell("cd /srv/u; echo x >extra; echo x >d/extra")
+        before = shell(times), files("/srv/u")
+        outcome = nas.sudo("quloud restore latest --to / --overwrite --delete")
+        expect(shell(times) == saved and files("/srv/u") == ["./d/saved:1"], f"the times are the snapshot's: {shell(times)}")
+        nas.sudo(outcome.says(r"`(quloud restores undo \w+)`")[1])
+        expect((shell(times), files("/srv/u")) == before, f"the undo returns files and times: {shell(times)}")
+
     yield a_lifted_exclusion_deletes_nothing
     yield overwriting_can_be_undone
     yield an_undo_removes_a_new_target
@@ -93,3 +105,4 @@ def story(internet):
     yield overwriting_works_where_the_old_files_do_not_fit
     yield a_restore_that_fills_the_disk_is_undone
     yield what_is_in_a_folders_place_is_named
+    yield deleting_leaves_folders_their_saved_times

@@ -11,10 +11,15 @@ struct FolderTimes {
         self.ground = ground
         var found = times
         try RestoreJournal.readBackwards(journal) { step in
-            guard case .enteredFolder(let text, let seconds, let nanoseconds) = step,
-                let path = try? text.absolutePath()
-            else { return }
-            found[path] = (seconds, nanoseconds)
+            switch step {
+            case .enteredFolder(let text, let seconds, let nanoseconds):
+                if let path = try? text.absolutePath() { found[path] = (seconds, nanoseconds) }
+            // `--delete` may first enter a folder when that already has the snapshot's time.
+            case .changedFolder(let text, let old):
+                guard let path = try? text.absolutePath(), found[path] != nil else { return }
+                found[path] = (old.value.modifiedSeconds, old.value.modifiedNanoseconds)
+            default: break
+            }
         }
         // Nothing says when an interrupted restore ended.
         let end = restore.written == nil ? Int64.max : restore.keptUntil - UndoableRestore.keptDays * 86_400_000

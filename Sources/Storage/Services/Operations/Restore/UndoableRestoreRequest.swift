@@ -40,7 +40,7 @@ package struct UndoableRestoreRequest: Operation {
             // A backup that ends meanwhile must not change what is compared.
             if deletes { fixed.restore.snapshot = choices[0].snapshot.id.description }
             var report = try await fixed.run(in: node, emit: emit)
-            if let extras { try await delete(extras, of: choices[0], from: tree, &report, emit) }
+            if let extras { try await delete(extras, of: choices[0], from: tree, owner, &report, emit) }
             if cleared > 0 { report.deleted = (report.deleted ?? 0) + cleared }
             if tree.hasRefused { report.rootCommand = request.rootCommand(for: choices) }
             return report
@@ -48,7 +48,8 @@ package struct UndoableRestoreRequest: Operation {
     }
 
     private func delete(
-        _ extras: ExtraEntries, of choice: SnapshotChoice, from tree: any UndoableTree, _ report: inout RestoreReport,
+        _ extras: ExtraEntries, of choice: SnapshotChoice, from tree: any UndoableTree, _ owner: OwnerService,
+        _ report: inout RestoreReport,
         _ emit: Emit
     ) async throws {
         // An extra file may be the only copy of one that could not be restored.
@@ -60,21 +61,60 @@ package struct UndoableRestoreRequest: Operation {
                 ))
         }
         var (deleted, failed) = (0, 0)
+        var changedFolders: Set<TreePath> = []
         let counts = try await extras.run(in: choice.paths) { path, _ in
             do {
                 try await tree.setAside(path)
                 deleted += 1
+                changedFolders.remove(path)
+                // The folder that keeps what is deleted may be made in any folder above.
+                var folder = path.parent
+                while folder != .base, changedFolders.insert(folder).inserted { folder = folder.parent }
             } catch let error as TreeError {
                 guard error.kind != .unreachable else { throw error }
                 failed += 1
-                if failed <= 100 {
-                    emit(.note(NoteReport(isWarning: true, subject: "/\(path)", text: "not deleted: \(error)")))
-                }
+                if failed <= 100 { emit(warning(about: path, "not deleted: \(error)")) }
             }
+        }
+        if tree.overwrites {
+            try await resetTimes(of: changedFolders, to: choice, in: tree, owner, &report, emit)
         }
         try await tree.sync()
         if let warning = counts.warning(about: choice.snapshot) { emit(.note(warning)) }
         (report.deleted, report.spared, report.problems) = (deleted, counts.spared, report.problems + failed)
+    }
+
+    /// Gives folders the saved times again, which deleting from them has changed.
+    private func resetTimes(
+        of folders: Set<TreePath>, to choice: SnapshotChoice, in tree: any UndoableTree, _ owner: OwnerService,
+        _ report: inout RestoreReport, _ emit: Emit
+    ) async throws {
+        let (filter, snapshot) = (try selection.filter(), choice.snapshot)
+        let tops = choice.paths.isEmpty ? snapshot.roots : choice.paths
+        var failed = 0
+        for folder in folders.sorted()
+        where tops.contains(where: { $0.contains(folder) }) && filter.matches(folder, isFolder: true) {
+            guard let saved = try await owner.browser.entry(at: folder, in: snapshot), saved.kind == .directory else {
+                continue
+            }
+            do throws(TreeError) {
+                guard var attributes = try await tree.look(at: folder)?.attributes else { continue }
+                attributes.modifiedSeconds = saved.attributes.modifiedSeconds
+                attributes.modifiedNanoseconds = saved.attributes.modifiedNanoseconds
+                // The restore has already said what this folder cannot have.
+                _ = try await tree.finishDirectory(folder, origin: .found, attributes: attributes)
+            } catch {
+                guard error.kind != .unreachable else { throw error }
+                failed += 1
+                if failed <= 100 { emit(warning(about: folder, "its modification time was not restored: \(error)")) }
+            }
+        }
+        report.incomplete += failed
+    }
+
+    private func warning(about path: TreePath, _ text: String) -> OperationEvent {
+        let place = SystemPath.normalised(selection.restore.target.bytes).appending(path)
+        return .note(NoteReport(isWarning: true, subject: PathText.text(place), text: text))
     }
 }
 
