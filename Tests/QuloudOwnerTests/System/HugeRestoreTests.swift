@@ -47,7 +47,23 @@ extension SystemTests {
                 try await writer.work()
                 #expect(orders.count == 1 && asked.value == rereads)
                 #expect(tree.content(of: "/out/home/image") == saved)
-                #expect(progress.value.bytes == Int64(count * 2) && progress.value.problems == 0)
+                #expect(progress.value.bytes == Int64(count * 160) && progress.value.problems == 0)
+            }
+        }
+
+        @Test func aSparseFileCountsWithItsLengthWhetherOrNotItIsRead() async throws {
+            try await World.with(holders: 3) { world, _ in
+                let owner = try world.owner()
+                owner.tree.writeSparse("/home/image", size: 5_000_000, pieces: [(100_000, [1, 2]), (3_000_000, [3])])
+                let (read, unchanged) = (try await owner.backup().snapshot, try await owner.backup().snapshot)
+                #expect(read.bytes == 5_000_000 && unchanged.bytes == 5_000_000)
+                let tree = InMemoryTree()
+                for present in [0, 1] {
+                    let target = tree.restoring(into: "/out", overwrite: false)
+                    let done = try await Restore(owner.context, target: target, observer: { _ in }).run(
+                        read, select: [])
+                    #expect(done.unchangedFiles == present && done.bytes == 5_000_000 && done.totalBytes == 5_000_000)
+                }
             }
         }
 

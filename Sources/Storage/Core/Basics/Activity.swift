@@ -26,8 +26,10 @@ package struct BackupProgress: Sendable, Equatable {
     package var files = 0
     package var directories = 0
     package var unchangedFiles = 0
-    /// Bytes of files seen, read or known to be unchanged.
+    /// The lengths of the files seen, read or known to be unchanged, with their holes.
     package var bytes: Int64 = 0
+    /// Of those, the holes of the files that were read. They count as secured.
+    package var holeBytes: Int64 = 0
     package var readBytes: Int64 = 0
     /// Of those, the bytes of bundled files that are new or have other content.
     package var changedSmallBytes: Int64 = 0

@@ -25,8 +25,9 @@ final class SpaceForecast: Sendable {
     /// Progress is reported only now and then, so a backup that fails early may not have been judged yet.
     func warn(about progress: BackupProgress, _ observer: Observer) {
         // Measured against what is left, so what was uploaded already must not count again.
-        let total = max(progress.countedBytes - progress.countedHoleBytes, progress.bytes)
-        let ahead = total - max(storedBytes, progress.securedBytes)
+        let holes = progress.holeBytes
+        let total = max(progress.countedBytes - max(progress.countedHoleBytes, holes), progress.bytes - holes)
+        let ahead = total - max(storedBytes, progress.securedBytes - holes)
         if let note = context.destinations.table.spaceWarning(adding: ahead, with: context.settings),
             !hasWarned.exchange(true, ordering: .relaxed)
         {

@@ -70,9 +70,17 @@ extension TreeWalk {
             databases.append(saved)
             if file.cached?.database != saved.digest { newVersions.append(saved) }
         }
-        // Holes were counted with it.
+        // A file counts with its whole length, as it does when it is unchanged.
         let read = taken.runs.reduce(taken.spooled?.bytes ?? 0) { $0 + Int64($1.length) }
-        if read != size { progress.update { $0.countedBytes += read - size } }
+        let holes = max(taken.size - read, 0)
+        if holes > 0 || taken.size != size {
+            progress.update {
+                $0.bytes += holes
+                $0.securedBytes += holes
+                $0.holeBytes += holes
+                $0.countedBytes += taken.size - size
+            }
+        }
         if taken.size == 0, let cached = file.cached, taken.stamp?.promisesContent(of: cached.stamp) == true {
             progress.update { $0.unchangedFiles += 1 }
         }

@@ -132,9 +132,9 @@ extension RestoreReader {
         let (path, differences) = (same.file.path, same.differences)
         if await same.isDatabase() { writer.remark(path, await target.setAsideLogs(of: path)) }
         guard !differences.isEmpty, target.overwrites else {
-            return writer.keep(path, bytes: same.bytes, but: differences)
+            return writer.keep(path, bytes: same.file.size, but: differences)
         }
         try await writer.take(.attributes(path, same.file.attributes))
-        writer.keep(path, bytes: same.bytes, but: [])
+        writer.keep(path, bytes: same.file.size, but: [])
     }
 }

@@ -29,6 +29,8 @@ actor RestoreWriter {
     private var small: [SmallFile] = []
     private var smallBytes = 0
     private var current: (path: TreePath, attributes: EntryAttributes, size: Int64, file: any RestoreFile)?
+    /// How far the current file has been counted. Holes count too, as in a snapshot's size.
+    private var countedEnd: Int64 = 0
     /// Why the current file cannot be completed.
     private var failed = false
     /// Paths that were not restored.
@@ -197,14 +199,14 @@ actor RestoreWriter {
                 remark(path, try await target.makeHardLink(path, to: original))
             }
         case .begin(let path, let attributes, let size, let part):
-            failed = true
+            (failed, countedEnd) = (true, 0)
             try await attempt(path) {
                 let file = try await target.makeFile(path, size: size, continuing: part)
                 current = (path, attributes, size, file)
                 failed = false
             }
         case .write(let segment, let slice): try await write(segment, slice)
-        case .kept(let segment): progress.update { $0.bytes += Int64(segment.length) }
+        case .kept(let segment): count(upTo: segment.range.upperBound)
         case .zero(let range): try await fill { file in try await Self.clear(range, in: file) }
         case .reuse(let segment, let source): try await reuse(segment, from: source)
         case .end: try await endFile()
@@ -241,7 +243,7 @@ actor RestoreWriter {
             let part = try await awaited.slice.content.value()
             try await file.write(
                 part.storage, from: part.range.lowerBound, count: part.range.count, at: segment.fileOffset)
-            progress.update { $0.bytes += Int64(segment.length) }
+            count(upTo: segment.range.upperBound)
         }
     }
 
@@ -250,7 +252,7 @@ actor RestoreWriter {
         try await fill { file in
             guard let bytes = await source.bytes(of: segment) else { throw TreeError.isChanged }
             try await file.write(bytes, from: 0, count: bytes.count, at: segment.fileOffset)
-            progress.update { $0.bytes += Int64(segment.length) }
+            count(upTo: segment.range.upperBound)
         }
     }
 
@@ -267,6 +269,7 @@ actor RestoreWriter {
         guard !failed else { return }
         try await attempt(file.path) {
             remark(file.path, try await file.file.finish(size: file.size, attributes: file.attributes))
+            count(upTo: file.size)
             count(bytes: 0)
         }
     }
@@ -306,6 +309,13 @@ actor RestoreWriter {
 
     private func attempt(_ path: TreePath, _ work: () async throws -> Void) async throws {
         do { try await work() } catch { try report(path, error) }
+    }
+
+    private func count(upTo end: Int64) {
+        guard end > countedEnd else { return }
+        let more = end - countedEnd
+        countedEnd = end
+        progress.update { $0.bytes += more }
     }
 
     private func count(bytes: Int) {

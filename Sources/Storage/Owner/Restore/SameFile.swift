@@ -7,7 +7,6 @@ struct SameFile: Sendable {
     var comparison: ContentComparison
     /// Of the segments that were the same. They are not kept, since a disk image has millions.
     private(set) var count = 0
-    private(set) var bytes: Int64 = 0
 
     init(_ file: SavedFile, found: FoundEntry, content: any SourceFile) {
         (self.file, self.found, comparison) = (file, found, ContentComparison(content))
@@ -22,7 +21,6 @@ struct SameFile: Sendable {
             await comparison.has(segment)
         else { return false }
         count += 1
-        bytes += Int64(segment.length)
         return true
     }
 
