@@ -70,6 +70,17 @@ extension SystemTests {
             }
         }
 
+        /// Root restores with a copy of the catalog, while the daemon goes on signing catalog heads.
+        @Test func aCopyKnowsTheLaterHeadsOfItsOriginal() async throws {
+            try await withOldCopy { _, _, owner, old in
+                let (later, earlier) = (try await owner.catalog.history(), try await old.catalog.history())
+                try await HistoryGuard(old.context).check(orIn: { later })
+                await #expect(throws: HistoryError.self) {
+                    try await HistoryGuard(old.context).check(orIn: { earlier })
+                }
+            }
+        }
+
         /// Disks sleep, and links are slow: the old copy is found out before it writes.
         @Test func anOldCatalogIsFoundOutByHoldersThatAreSlow() async throws {
             try await withOldCopy { world, holders, owner, old in

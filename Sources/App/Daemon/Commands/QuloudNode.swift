@@ -193,7 +193,7 @@ package enum QuloudNode {
         }
         return try await explained {
             try await OwnerBeside(configuration: configuration).with(logger: logger, emit: emit) {
-                try await $0.perform(operation) { emit(OwnerBeside.qualified($0)) }
+                try await $0.perform(operation, emit: emit)
             }
         }
     }

@@ -49,6 +49,10 @@ struct OwnerBeside: Sendable {
             var services = $0.services
             services.restoreHold = RestoreHold(in: running.state)
             services.helper = running.helper(isDaemon: false)
+            // The daemon goes on signing catalog heads, which are not another machine's.
+            (try? services.owner())?.history.originalHistory = { [running] in
+                (try? await OwnerKeyFile.pool.run { try SQLiteOwnerCatalog.history(at: running.catalog) }) ?? []
+            }
             guard hasDaemon, let context = (try? services.owner())?.context else { return try await body(services) }
             let (faults, earlier) = (
                 context.faults, Set(try await context.catalog.proposals(limit: .max).map(\.entry))
@@ -64,13 +68,6 @@ struct OwnerBeside: Sendable {
                 throw error
             }
         }
-    }
-
-    /// The copy of the catalog cannot tell another machine's head from one that the daemon has signed since.
-    static func qualified(_ event: OperationEvent) -> OperationEvent {
-        guard case .note(var note) = event, note.event == .restoreOutdated else { return event }
-        note.text = "either this node has just made a backup, which is harmless, or \(note.text)"
-        return .note(note)
     }
 
     private func passOn(_ faults: RetrievalFaults, emit: @escaping Emit) async {

@@ -49,9 +49,13 @@ package actor HistoryGuard {
         survey = HeadSurvey(context)
     }
 
+    /// Reads the present history of the catalog that this one was copied from.
+    package typealias Original = @Sendable () async -> [HeadMark]
+
     /// May be repeated: then those are asked that have become holders, or come back, since.
+    /// - Parameter original: heads that it has signed since the copy are no rivals.
     /// - Throws: `HistoryError`, `CatalogError`.
-    package func check() async throws {
+    package func check(orIn original: Original? = nil) async throws {
         try await context.requireAllSources()
         let spared = Set(context.stores.all.filter { sparesDisks && !$0.store.site.isBucket }.map(\.id))
         let known = try await context.holdingNodes().subtracting(spared)
@@ -80,7 +84,7 @@ package actor HistoryGuard {
         let head = try await context.catalog.head()
         guard found.contains(where: { $0.record.mark != head?.mark }) else { return }
         let newest = head?.sequence ?? 0
-        let history = Set(try await context.catalog.history())
+        let history = Set(try await context.catalog.history()).union(await original?() ?? [])
         guard let rival = found.map(\.record.mark).first(where: { !history.contains($0) }) else { return }
         throw HistoryError(found: rival, known: newest)
     }

@@ -6,6 +6,14 @@ import Synchronization
 package final class HistoryWatch: Sendable {
     private let last = Mutex<HistoryError?>(nil)
 
+    private let original = Mutex<HistoryGuard.Original?>(nil)
+
+    /// Set if the catalog is a copy of one that is still in use.
+    package var originalHistory: HistoryGuard.Original? {
+        get { original.withLock { $0 } }
+        set { original.withLock { $0 = newValue } }
+    }
+
     /// In words, or `nil`.
     var problem: String? { last.withLock { $0 }?.failure.message }
 

@@ -47,7 +47,7 @@ extension OwnerService {
     /// - Parameter forReading: while the broker is away, the linked holders will do.
     package func compareHistory(forReading: Bool = false) async throws {
         let context = forReading ? await context.with(workContext().policy.overLinks) : context
-        try await history.watching { try await HistoryGuard(context).check() }
+        try await history.watching { try await HistoryGuard(context).check(orIn: history.originalHistory) }
     }
 
     /// Holders that joined since the last backup are to keep the head too; never that of an old catalog.
