@@ -98,6 +98,13 @@ def story(internet):
         nas.sudo(outcome.says(r"`(quloud restores undo \w+)`")[1])
         expect((shell(times), files("/srv/u")) == before, f"the undo returns files and times: {shell(times)}")
 
+    def messages_have_full_paths_and_no_empty_counts():
+        shell("mkdir /srv/v; echo 1 >/srv/v/file")
+        nas.sudo("quloud backup /srv/v")
+        shell("echo other >/srv/v/file")
+        nas.sudo("quloud restore latest --to /", 3).says("warning: /srv/v/file: already exists")
+        nas.sudo("quloud restore latest --to / --overwrite --delete").says("nothing was deleted")
+
     yield a_lifted_exclusion_deletes_nothing
     yield overwriting_can_be_undone
     yield an_undo_removes_a_new_target
@@ -106,3 +113,4 @@ def story(internet):
     yield a_restore_that_fills_the_disk_is_undone
     yield what_is_in_a_folders_place_is_named
     yield deleting_leaves_folders_their_saved_times
+    yield messages_have_full_paths_and_no_empty_counts

@@ -186,7 +186,7 @@ package final class FileRestoreTree: RestoreTree {
             } catch  where error.isUnknownLink {
                 let file = try FileRestoreFile(path, in: folder, pool: pool)
                 return try Self.copy(originalName, in: originalDirectory, to: file) + [
-                    "restored as a copy of \(original), because creating a hard link failed: \(error.message)"
+                    "restored as a copy of /\(original), because creating a hard link failed: \(error.message)"
                 ]
             } catch {
                 throw TreeError(error)

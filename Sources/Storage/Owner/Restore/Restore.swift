@@ -7,15 +7,17 @@ package struct Restore: Sendable {
     private let observer: Observer
     private let namedMax: Int
     private let accounts: AccountMap
+    private let place: SystemPath?
     var orphans = OrphanLinks()
 
     /// - Parameter namedMax: paths that are named of those that could not be restored, and of those that are not in all as they
     ///   were saved.
     package init(
         _ context: OwnerContext, target: any RestoreTree, observer: @escaping Observer, namedMax: Int = 100,
-        accounts: AccountMap = AccountMap()
+        accounts: AccountMap = AccountMap(), place: SystemPath? = nil
     ) {
         self.accounts = accounts
+        self.place = place
         self.context = context
         self.namedMax = namedMax
         self.target = target
@@ -43,7 +45,7 @@ package struct Restore: Sendable {
         context.destinations.update { $0.forgetIdleDownloadPaces() }
         let fetcher = ChunkFetcher(context)
         let fetches = WorkQueue<AwaitedSlice.Fetch>()
-        let remarks = RestoreRemarks(namedMax: namedMax, note: { [observer] in observer(.note($0)) })
+        let remarks = RestoreRemarks(namedMax: namedMax, place: place, note: { [observer] in observer(.note($0)) })
         let writer = RestoreWriter(target: target, progress: progress, remarks: remarks)
         let reader = RestoreReader(
             selection: select.isEmpty ? snapshot.roots : select, superseded: superseded, filter: filter,

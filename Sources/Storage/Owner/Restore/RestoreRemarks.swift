@@ -7,10 +7,14 @@ final class RestoreRemarks: Sendable {
 
     private let counts = Mutex<[Int]>([0, 0])
     private let namedMax: Int
+    private let place: SystemPath?
     private let note: @Sendable (Note) -> Void
 
-    /// - Parameter namedMax: paths of each kind that are named.
-    init(namedMax: Int, note: @escaping @Sendable (Note) -> Void) {
+    /// - Parameters:
+    ///   - namedMax: paths of each kind that are named.
+    ///   - place: the target folder, if the user can look at it.
+    init(namedMax: Int, place: SystemPath? = nil, note: @escaping @Sendable (Note) -> Void) {
+        self.place = place
         self.namedMax = namedMax
         self.note = note
     }
@@ -20,8 +24,10 @@ final class RestoreRemarks: Sendable {
             counts[kind.rawValue] += 1
             return counts[kind.rawValue]
         }
-        if count <= namedMax { note(Note(.fileUnrestored, subject: path.description, text)) }
+        if count <= namedMax { note(Note(.fileUnrestored, subject: name(of: path), text)) }
     }
+
+    func name(of path: TreePath) -> String { place.map { PathText.text($0.appending(path)) } ?? path.description }
 
     /// Says how many were not named.
     func finish() {

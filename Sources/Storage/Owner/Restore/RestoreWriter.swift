@@ -348,7 +348,7 @@ actor RestoreWriter {
         let isTaken = error as? TreeError == .taken
         let kept = isKept ? "; the partial file is kept, and the next restore to this folder resumes it" : ""
         let isIrreplaceable = target.overwrites && isTaken
-        let reason = isIrreplaceable ? "the existing entry cannot be replaced; move it away" : Self.describe(error)
+        let reason = isIrreplaceable ? "the existing entry cannot be replaced; move it away" : describe(error)
         let isDenied = (error as? TreeError)?.kind == .denied
         progress.update {
             $0.problems += 1
@@ -361,13 +361,14 @@ actor RestoreWriter {
         remarks.tell(.failed, path, reason + kept)
     }
 
-    private static func describe(_ error: any Error) -> String {
+    private nonisolated func describe(_ error: any Error) -> String {
         switch error {
         case let error as TreeError: error.description
         case let error as ChunkUnavailable:
             "not restored: no holder returned chunk \(error.chunk.short)"
                 + (error.attempts.isEmpty ? "" : " (\(error.attempts.joined(separator: "; ")))")
-        case let error as OriginalMissing: "not restored: it is a hard link to \(error.path), which was not restored"
+        case let error as OriginalMissing:
+            "not restored: it is a hard link to \(remarks.name(of: error.path)), which was not restored"
         case is SealError: "not restored: a chunk could not be decrypted as the manifest describes"
         default: "not restored: \(error)"
         }

@@ -52,14 +52,15 @@ extension OwnerService {
     package func restore(
         _ snapshot: Snapshot, _ paths: [TreePath], into target: any RestoreTree, observer: @escaping Observer,
         namedMax: Int = 100, without superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil,
-        accounts: AccountMap = AccountMap()
+        accounts: AccountMap = AccountMap(), place: SystemPath? = nil
     ) async throws -> RestoreProgress {
         try requireStore()
         let context = await workContext()
         let (result, took) = try await timed {
             try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in
                 try await Restore(
-                    context, target: target, observer: shown.observer, namedMax: namedMax, accounts: accounts
+                    context, target: target, observer: shown.observer, namedMax: namedMax, accounts: accounts,
+                    place: place
                 )
                 .run(snapshot, select: paths, without: superseded, filter: filter)
             }

@@ -75,7 +75,7 @@ extension RestoreReport {
         guard let deleted else { return undo }
         let stay =
             spared.flatMap { $0 > 0 ? "; spared \(HumanText.number($0)) that the backup may have left out" : nil } ?? ""
-        return
-            "\nmoved \(HumanText.count(deleted, "extra file or folder", "extra files or folders")) aside\(stay)\(undo)"
+        let count = HumanText.count(deleted, "extra file or folder", "extra files or folders")
+        return "\n\(deleted > 0 ? "moved \(count) aside" : "nothing was deleted")\(stay)\(undo)"
     }
 }

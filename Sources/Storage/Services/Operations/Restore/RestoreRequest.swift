@@ -175,11 +175,11 @@ package struct RestoreRequest: Operation {
                 return try await node.learningFromFailures {
                     try await owner.restore(
                         chosen.snapshot, chosen.paths, into: tree, observer: OperationEvent.observer(emit),
-                        without: superseded, filter: filter, accounts: accounts)
+                        without: superseded, filter: filter, accounts: accounts, place: place)
                 }
             } catch let stopped as RestoreStopped {
                 throw Failure(
-                    .failed, "restore stopped at \(target)/\(stopped.path): \(stopped.reason)",
+                    .failed, "restore stopped at \(PathText.text(place.appending(stopped.path))): \(stopped.reason)",
                     hint: stopped.reason.kind == .full
                         ? "free some space in \(target), then run the restore again to resume"
                         : "run the restore again to resume")
