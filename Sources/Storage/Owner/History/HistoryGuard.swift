@@ -53,9 +53,11 @@ package actor HistoryGuard {
     package typealias Original = @Sendable () async -> [HeadMark]
 
     /// May be repeated: then those are asked that have become holders, or come back, since.
+    package func check() async throws { try await check(orIn: nil) }
+
     /// - Parameter original: heads that it has signed since the copy are no rivals.
     /// - Throws: `HistoryError`, `CatalogError`.
-    package func check(orIn original: Original? = nil) async throws {
+    package func check(orIn original: Original?) async throws {
         try await context.requireAllSources()
         let spared = Set(context.stores.all.filter { sparesDisks && !$0.store.site.isBucket }.map(\.id))
         let known = try await context.holdingNodes().subtracting(spared)
