@@ -116,6 +116,19 @@ extension SystemTests {
             }
         }
 
+        @Test func theEntriesOfAFolderLeaveMemoryBeforeItsEnd() async throws {
+            try await World.with(holders: 3) { world, _ in
+                let owner = try world.owner()
+                for number in 0..<4 * NameList.pageSize { owner.tree.write("/home/\(number)", []) }
+                let cachedAtLastLook = Shared(0)
+                owner.tree.afterLook { [catalog = owner.catalog] _ in
+                    cachedAtLastLook.withLock { $0 = catalog.cachedFileCount }
+                }
+                try await owner.backup()
+                #expect(cachedAtLastLook.value >= 2 * NameList.pageSize)
+            }
+        }
+
         /// The database is the last name of the first page, and its log the first of the second.
         @Test func aFolderOfSeveralPagesIsSavedLikeAnyOther() async throws {
             try await World.with(holders: 3) { world, _ in

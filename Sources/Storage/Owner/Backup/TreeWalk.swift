@@ -198,7 +198,7 @@ actor TreeWalk {
                     entry: entry, path: path, system: system, directory: folder.system, cached: cached[entry.name],
                     hasMore: companions.holdMore(than: entry.name), seenAt: seenAt)
                 var isDatabase = try await arrive(at: file) { await contents.content(at: index) }
-                guard companions.isInUse(entry.name) else { continue }
+                guard companions.isInUse(entry.name) else { break }
                 if isDatabase == nil { isDatabase = await intake.isDatabase(at: system) }
                 if isDatabase == true { state.complete.insert(entry.name) }
             }

@@ -2,6 +2,8 @@ package import QuloudCore
 import Synchronization
 
 extension InMemoryOwnerCatalog: FileCache {
+    package var cachedFileCount: Int { state.withLock { $0.files.values.reduce(0) { $0 + $1.count } } }
+
     package func cached(
         in directory: SystemPath, from name: [UInt8], limit: Int
     ) async throws(CatalogError) -> [CachedFile] {
