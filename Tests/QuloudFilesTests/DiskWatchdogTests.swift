@@ -39,6 +39,18 @@ import Testing
         #expect(try await caller.value == 7)
     }
 
+    @Test func aDiskWithAStuckCallIsNeverIdle() async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        let (call, caller) = try await block(watchdog, .write)
+        await pass(seconds: 30)
+        let whileStuck = watchdog.uses
+        #expect(watchdog.uses != whileStuck)
+        call.end(.success(7))
+        _ = try await caller.value
+        let afterwards = watchdog.uses
+        #expect(watchdog.uses == afterwards)
+    }
+
     @Test func aHungDiskGetsNoCallUntilTheBlockedOneHasReturned() async throws {
         let watchdog = DiskWatchdog("/mnt/usb", time: time)
         let (call, caller) = try await block(watchdog)

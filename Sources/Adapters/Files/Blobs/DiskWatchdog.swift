@@ -77,8 +77,13 @@ package final class DiskWatchdog: Sendable {
 
     package init(_ place: String, time: any TimeSource) { (self.place, self.time) = (place, time) }
 
-    /// How many calls other than looks have been made.
-    var uses: Int { state.withLock(\.uses) }
+    /// Grows with every call other than a look, and whenever it is read while a call is stuck: such a disk is not idle.
+    package var uses: Int {
+        state.withLock { state in
+            if state.sinceDiskAdvanced >= MediumDeadline.busy { state.uses += 1 }
+            return state.uses
+        }
+    }
 
     /// - Parameter start: must not block.
     package func run<Value: Sendable>(_ access: Access = .read, _ start: (Call<Value>) -> Void)
