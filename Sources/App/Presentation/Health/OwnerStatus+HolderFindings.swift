@@ -86,10 +86,12 @@ extension OwnerStatus {
         }
         let isCutOff =
             recoverability.map { $0.unavailableBytes != nil || $0.items.contains { !$0.isRestorable } } ?? true
+        // An owner whose own stores have everything loses nothing while all friends are off for a night.
+        let blocksRestores = isTooMany && isCutOff
         return Finding(
-            !isTooMany && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
+            !blocksRestores && silent * 2 < graceSeconds ? .note : .attention, .holderSilent, of: name,
             "\(name) is offline (last seen \(time.ago(holder.lastSeen)))"
-                + (isTooMany && isCutOff ? "; too many holders are offline for a complete restore" : ""),
+                + (blocksRestores ? "; too many holders are offline for a complete restore" : ""),
             hint: "check that it is switched on; its replicas will be replaced after "
                 + "\(HumanText.duration(Duration(reported: graceSeconds))) offline")
     }
