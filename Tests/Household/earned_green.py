@@ -18,8 +18,14 @@ def story(internet):
     nas.sudo(f"quloud sets add docs {readme.DOCUMENTS} --schedule daily")
     readme.start(nas)
 
+    def is_green():
+        # The node's own drill begins only ten minutes after its start.
+        if "drill_old" in findings(nas):
+            nas.sudo("quloud drill docs")
+        return nas.json("quloud snapshots") and nas.sudo("quloud status", None).status == 0
+
     def await_green():
-        eventually("status is green", lambda: nas.json("quloud snapshots") and nas.sudo("quloud status", None).status == 0)
+        eventually("status is green", is_green)
 
     def a_backup_from_the_future_says_nothing():
         await_green()
