@@ -270,7 +270,7 @@ import Testing
                 try await home.backUp()
                 home.loseMachine()
                 _ = try? await home.backUp()
-            }, commands: ["recover"]),
+            }, commands: ["fix catalog"]),
     ]
 
     /// These need the daemon, a broker, an extension or a second owner, which `Home` lacks. `PrintedCommandTests` checks
@@ -330,7 +330,7 @@ import Testing
         case "drill --recovery": try await home.perform(RehearsalRequest(destinations: [argument]))
         case "audit": try await home.perform(AuditRequest())
         case "repair": try await home.perform(HealRequest())
-        case "recover": try await home.perform(RecoverRequest())
+        case "recover", "fix catalog": try await home.perform(RecoverRequest())
         case "recover --without": try await home.perform(GiveUpSourcesRequest([argument]))
         case "resume": try await home.perform(PauseRequest(for: nil))
         case "friends lost": try await home.perform(DeclareLostRequest(argument))
