@@ -50,6 +50,8 @@ import Testing
             try await home.node().owner().saveForRecovery()
             let second = try #require(try await chunk(in: home))
             #expect(second != first)
+            // A prune spares whatever is newer than the newest snapshot.
+            try await home.backUp()
             home.time.live(Home.day * 2)
             try await home.perform(PruneRequest())
             #expect(try await isHeld(second, in: home))
