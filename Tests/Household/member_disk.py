@@ -2,7 +2,7 @@
 
 import peers
 import readme
-from disks import Disk
+from disks import Disk, run
 from own_stores import new_machine
 from peers import Films, back_up
 from story import eventually, expect
@@ -23,10 +23,15 @@ def story(internet):
     readme.start(garden)
     films = back_up(hub, SMALL)
 
+    def problem_despite_a_sync():
+        """Another program's flush reaches the device, and is no progress."""
+        run("sync", "--file-system", disk.path)
+        return peers.status(garden)["holder"].get("problem")
+
     def owner_hears(cause):
         """The backup is the first write that meets the trouble."""
         running = hub.begin(f"quloud backup {Films.write(hub, SMALL).folder}")
-        eventually("the holder has noticed", lambda: peers.status(garden)["holder"].get("problem"))
+        eventually("the holder has noticed", problem_despite_a_sync)
         expect("quloud fix blobs" not in garden.sudo("quloud status", None).text, "the hint fits a disk that has its data")
         running.interrupt()
         running.ends(None)

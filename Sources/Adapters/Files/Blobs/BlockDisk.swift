@@ -58,7 +58,8 @@ package enum BlockDisk {
         return UInt64(String(decoding: text.prefix { $0 != UInt8(ascii: "\n") }, as: UTF8.self))
     }
 
-    /// The reads and writes that a device such as "/dev/sda1" has completed.
+    /// The reads and writes that a device such as "/dev/sda1" has completed, in sectors: any program's `sync` counts as
+    /// a write request, even on a frozen file system.
     static func completedRequests(of source: String) -> DiskWatchdog.Requests? {
         guard source.hasPrefix("/dev/"), let name = (resolved(source) ?? source).split(separator: "/").last,
             let text = try? AtomicFile.read(Array("/sys/class/block/\(name)/stat".utf8), sizeMax: 1 << 16)
@@ -66,7 +67,7 @@ package enum BlockDisk {
         let fields = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isWhitespace).compactMap {
             UInt64($0)
         }
-        return fields.count > 4 ? DiskWatchdog.Requests(reads: fields[0], writes: fields[4]) : nil
+        return fields.count > 6 ? DiskWatchdog.Requests(reads: fields[2], writes: fields[6]) : nil
     }
 
     static func mount(holding folder: String) -> MountTable.Mount? {

@@ -17,7 +17,7 @@ package final class DiskWatchdog: Sendable {
         case look
     }
 
-    /// How many requests a device has completed.
+    /// How much a device has read and written.
     package struct Requests: Sendable, Equatable {
         let reads: UInt64
         let writes: UInt64
