@@ -236,6 +236,12 @@ def the_last_nights_pass(home):
     home.figures.record(home, "after the nights")
 
 
+def the_newest_documents_restore_without_reading_bundles_again(home):
+    """With a whole bundle for each scattered file, even the short form reads 14 times their size."""
+    ratio = next(row["quloud"] for row in reversed(home.figures.rows) if row["title"].startswith("bytes read"))
+    expect(ratio < 7, f"a restore reads less than seven times their size, not {ratio:.1f}")
+
+
 def the_machine_is_recovered_from_the_friends_alone(home):
     lost = home.lose_machine()
     home.recover_completely(f"quloud join hub.example {home.invitation('nas --replace')} --recover")
@@ -353,6 +359,7 @@ EVENTS = [
     ada_joins_three_friends,
     videos_are_erasure_coded,
     the_last_nights_pass,
+    the_newest_documents_restore_without_reading_bundles_again,
     every_destination_passes_a_rehearsal,
     the_machine_is_recovered_from_the_friends_alone,
     the_disk_is_taken_up_without_a_second_copy,

@@ -1,4 +1,4 @@
-"""What the lifetime story counts, for Quloud and optionally for restic on the same history. No figure fails it."""
+"""What the lifetime story counts, for Quloud and optionally for restic on the same history."""
 
 import json
 import os
