@@ -74,7 +74,7 @@ class Restic:
         return done.stdout
 
     def follow(self, nas):
-        current = {snapshot["id"]: snapshot["set"] for snapshot in nas.json("quloud snapshots")}
+        current = {snapshot["id"]: snapshot["set"] for snapshot in nas.json("quloud snapshots") if snapshot["set"] in SETS}
         for snapshot, name in current.items():
             if snapshot not in self.snapshots:
                 # Relative to the home, which is another folder of the test machine after each loss.
