@@ -149,7 +149,8 @@ def story(internet):
 
     def a_missing_pack_is_found_and_replaced():
         max(usb.packs, key=lambda pack: pack.stat().st_size).unlink()
-        nas.sudo("quloud audit", (0, 4))
+        # The node may notice it first, so the audit may find the store at any stage of its repair.
+        nas.sudo("quloud audit", None)
         catches_up(nas, "usb")
         nas.sudo("quloud audit")
         expect(readme.restores(nas), "the set comes back")

@@ -86,11 +86,14 @@ def story(internet):
         expect(SECRET not in sheet.text and KEY_ID not in sheet.text, "the sheet has no key")
 
     def a_lost_head_is_an_alarm_until_a_rehearsal_passes():
-        heads = store / "heads"
-        heads.rename(store / "aside")
+        # Damaged in place, because the node would notice a deletion by itself.
+        heads = {file: file.read_bytes() for file in (store / "heads").iterdir()}
+        for file in heads:
+            file.write_bytes(b"rot")
         expect(outcomes("usb", 4) == {"usb": "failed"}, "the rehearsal fails")
         hint = nas.sudo("quloud status", 3).says("a recovery from store usb failed in a rehearsal(.|\n)*?hint: (.*)")[2]
-        (store / "aside").rename(heads)
+        for file, content in heads.items():
+            file.write_bytes(content)
         for command in re.findall("`(.*?)`", hint):
             nas.sudo(command)
         expect("rehearsal_failed" not in findings(nas), "the alarm has ended")
