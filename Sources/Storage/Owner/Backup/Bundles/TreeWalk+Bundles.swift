@@ -13,7 +13,7 @@ extension TreeWalk {
             let earlier = file.cached?.onlySegment
             if earlier?.digest != digest {
                 progress.update { $0.changedSmallBytes += Int64(bytes.count) }
-                // Sets of two vaults take turns in the cache, so both pack their shared files anew each time. Only
+                // Sets of two vaults take turns in the cache, so both pack their shared files again each time. Only
                 // bundles that come out the same need no upload.
                 let isOfOtherVault = earlier.map { !epochs.contains($0.chunk.epoch) } ?? false
                 if let former = file.cached?.stamp, !isOfOtherVault {
