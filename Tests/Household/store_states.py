@@ -151,11 +151,13 @@ def story(internet):
         # Root's restore opens the stores in its own process, so status would not show this.
         with cloud.failing("GET /format 9 503:SlowDown"):
             restore()
+        # The daemon may have met these faults too, and a look does not cut its pause short.
+        eventually("cloud is ready again", lambda: stores(nas)["cloud"]["destination"]["state"] == "ready")
 
     def a_wrong_key_is_refused():
         with cloud.failing("GET / 999 403:InvalidAccessKeyId"):
+            eventually("the bucket refuses", lambda: stores(nas)["cloud"]["destination"]["state"] == "refused")
             cloud_store = stores(nas)["cloud"]
-            expect(cloud_store["destination"]["state"] == "refused", f"the bucket refuses: {cloud_store}")
             nas.sudo("quloud status", 3).says("InvalidAccessKeyId")
         nas.sudo(re.search(r"`(.*) FILE`", cloud_store["hint"])[1] + " key.txt")
         becomes(nas, "cloud", "ready")
