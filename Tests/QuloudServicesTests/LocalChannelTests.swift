@@ -15,7 +15,7 @@ import Testing
 
         init() {
             channel = LocalChannel(
-                to: .numbered(1), over: LocalQueues(member: .numbered(2), time: time), isBucket: false,
+                to: .numbered(1), over: LocalQueues(member: .numbered(2), time: time), isDisk: true,
                 answer: { [release, asked] _ in
                     asked.update { $0 += 1 }
                     await Task { try? await release.value() }.value
@@ -79,7 +79,7 @@ import Testing
         let (holder, owner, mailbox) = (NodeID.numbered(1), NodeID.numbered(2), MailboxID.numbered(3))
         let queues = LocalQueues(member: owner, time: TestTime.virtual)
         let channel = LocalChannel(
-            to: holder, over: queues, isBucket: false, answer: { _ in nil }, lastProgress: { .zero }, obstacle: { nil })
+            to: holder, over: queues, isDisk: true, answer: { _ in nil }, lastProgress: { .zero }, obstacle: { nil })
         let bytes = testBytes(5000)
         let (right, wrong) = (SealedChunk.id(of: bytes), ChunkID.numbered(4))
         let chunks = [right, wrong].map { Offer.Chunk($0, sealed: bytes, isHashed: isHashed) }

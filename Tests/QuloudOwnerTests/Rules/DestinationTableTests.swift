@@ -79,7 +79,7 @@ extension DestinationRecord {
 
 struct DestinationTableTests {
     private static let all = Set(ReplicaPurpose.allCases)
-    private static let stores = [DestinationKind.disk, .bucket]
+    private static let stores = [DestinationKind.disk, .bucket, .remote]
 
     // MARK: States
 

@@ -49,7 +49,7 @@ package struct StoreSetup: Sendable {
             } else {
                 try await create(on: content.medium)
             }
-        if !store.site.isBucket, let folder = await configuration.folder(onDiskOf: store.site) {
+        if store.site.isDisk, let folder = await configuration.folder(onDiskOf: store.site) {
             prepared.warnings.append("\(store.place) is on the same disk as \(folder), and would be lost with it")
         }
         let isKnown = configuration.stores.contains { $0.id == prepared.store.id }

@@ -56,7 +56,7 @@ extension Configuration {
     }
 
     private var bucketKeys: [NamedFile] {
-        stores.enumerated().filter { $1.site.isBucket }.map { index, store in
+        stores.enumerated().filter { !$1.site.isDisk }.map { index, store in
             NamedFile(
                 name: .init(.bucketKey, store.id), path: store.credentialsFile,
                 purpose: "the access key of store \(store.name)", home: directory.credentialsFile(of: store),

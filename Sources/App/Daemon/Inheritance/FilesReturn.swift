@@ -74,7 +74,7 @@ struct FilesReturn: Sendable {
 extension DataDirectory {
     /// The bucket with its saved key, if this machine lacks that; otherwise the store as it is.
     func restoringKey(of store: Configuration.Store, from files: SavedFiles) throws -> Configuration.Store {
-        guard store.site.isBucket, (try? BoundedFile.exists(store.credentialsFile)) != true,
+        guard !store.site.isDisk, (try? BoundedFile.exists(store.credentialsFile)) != true,
             let key = files[.init(.bucketKey, store.id)]?.bytes
         else { return store }
         var restored = store

@@ -24,7 +24,7 @@ extension StoreChoice {
 
     /// Makes the folder of a new store on a disk that root owns.
     func makeFolder(with helper: any RestoreHelper) async throws {
-        guard !store.site.isBucket, try await look().id == nil else { return }
+        guard store.site.isDisk, try await look().id == nil else { return }
         try await StoreCheck.requireMounted(store.place)
         try await helper.claim(DiskMedium.folderName, on: store.place)
     }

@@ -215,7 +215,7 @@ struct OwnerComponent: Component {
 
     private func folders(_ configuration: Configuration, in tree: FileSourceTree) async -> OwnerService.OwnFolders {
         var folders = OwnerService.OwnFolders()
-        let stores = configuration.stores.filter { !$0.site.isBucket }.map { DiskMedium($0.place) }
+        let stores = configuration.stores.filter { $0.site.isDisk }.map { DiskMedium($0.place) }
         for path in [
             environment.directory.path, environment.directory.blobs(configuration.holder),
             StrangerStore(configuration).blobs,

@@ -42,7 +42,7 @@ package struct StoreCheck: Sendable {
     }
 
     func requireSpace(in medium: any StoreMedium) async throws -> (free: Int64?, warnings: [String]) {
-        if !store.site.isBucket {
+        if store.site.isDisk {
             try await Self.requireMounted(store.place)
             try await Self.onDisk(store.place) { try requireWritable() }
         }

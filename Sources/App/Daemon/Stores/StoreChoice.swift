@@ -30,14 +30,14 @@ package struct StoreChoice: Sendable, Equatable {
     /// Writes nothing.
     func look() async throws -> Content {
         if let complaint = store.complaints.first { throw Failure(.usage, complaint, hint: "see `quloud help stores`") }
-        if !store.site.isBucket { try await StoreCheck.onDisk(store.place) { try requireFolder() } }
+        if store.site.isDisk { try await StoreCheck.onDisk(store.place) { try requireFolder() } }
         let medium = try store.site.medium(credentials: credentials)
         do throws(BlobStoreError) {
             guard let id = try await medium.identity() else {
                 return Content(medium: medium, id: nil, keyFile: nil, isExport: false)
             }
             let keyFile = try await StoreKeyFile.all(on: medium).first?.bytes
-            let plain = keyFile == nil && !store.site.isBucket ? try await medium.read(StoreKeyFile.plainName) : nil
+            let plain = keyFile == nil && store.site.isDisk ? try await medium.read(StoreKeyFile.plainName) : nil
             return Content(medium: medium, id: id, keyFile: keyFile, isExport: plain != nil)
         } catch { throw Failure(ofStore: error) }
     }

@@ -29,6 +29,7 @@ extension AwaitedSource {
             let options = [("endpoint", endpoint ?? ""), ("region", region ?? "")].filter { !$1.isEmpty }
             let address = options.map { " --\($0) \(Wording.argument($1))" }.joined()
             return "save its access key in a file and run `\(add)\(address) --credentials FILE`"
+        case .remote: return "set the remote up with `rclone config` and run `\(add)`"
         case .member, .network:
             if let network { return network.remedy }
             guard needsNetwork else {

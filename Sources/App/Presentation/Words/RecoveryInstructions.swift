@@ -115,7 +115,7 @@ package struct RecoveryInstructions: Sendable, Equatable {
         ]
     }
 
-    private var disks: [OwnStore] { stores.filter { !$0.site.isBucket } }
+    private var disks: [OwnStore] { stores.filter { $0.site.isDisk } }
 
     private static let source =
         "Quloud has no download site: keep a copy of its package or archive with the phrase, or get one from a friend."

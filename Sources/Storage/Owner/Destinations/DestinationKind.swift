@@ -3,13 +3,13 @@ import QuloudCore
 /// The kinds of places that store an owner's chunks, and how each is treated. Work asks the question of its job here,
 /// and does not compare kinds.
 package enum DestinationKind: String, CaseIterable, Sendable {
-    case member, stranger, disk, bucket
+    case member, stranger, disk, bucket, remote
 
     /// A peer is another node. An own store is not: it hears no broadcast, and is never declared lost for its silence.
     package var isPeer: Bool {
         switch self {
         case .member, .stranger: true
-        case .disk, .bucket: false
+        case .disk, .bucket, .remote: false
         }
     }
 
@@ -17,7 +17,7 @@ package enum DestinationKind: String, CaseIterable, Sendable {
     /// holders, or get more chunks for being fast.
     var isTrusted: Bool {
         switch self {
-        case .member, .disk, .bucket: true
+        case .member, .disk, .bucket, .remote: true
         case .stranger: false
         }
     }
@@ -26,7 +26,7 @@ package enum DestinationKind: String, CaseIterable, Sendable {
     package var busyDeadline: Duration {
         switch self {
         case .member, .stranger: .seconds(30)
-        case .disk, .bucket: MediumDeadline.unresponsive
+        case .disk, .bucket, .remote: MediumDeadline.unresponsive
         }
     }
 
@@ -34,7 +34,7 @@ package enum DestinationKind: String, CaseIterable, Sendable {
     var firstDownloadTimeout: Duration {
         switch self {
         case .member, .stranger, .disk: DownloadWait.first
-        case .bucket: DownloadWait.budget
+        case .bucket, .remote: DownloadWait.budget
         }
     }
 
@@ -54,14 +54,20 @@ package enum DestinationKind: String, CaseIterable, Sendable {
     /// Its data crosses no line, so no rate limit applies.
     var isOnThisMachine: Bool { self == .disk }
 
-    /// The owner pays for downloads, and so for proofs. It is audited only on request or for its sample, and is read and
+    /// The owner may pay for downloads, and a proof needs one. It is audited only on request or for its sample, and is read and
     /// filled last.
-    var isBilled: Bool { self == .bucket }
+    var isBilled: Bool { self == .bucket || self == .remote }
 
-    /// Whether it can say that it has space again. A bucket shows its cap only by refusing a write.
-    var reportsSpace: Bool { self != .bucket }
+    /// Whether it can say that it has space again. A bucket or remote shows its cap only by refusing a write.
+    var reportsSpace: Bool { self != .bucket && self != .remote }
 }
 
 extension OwnStore {
-    var kind: DestinationKind { site.isBucket ? .bucket : .disk }
+    var kind: DestinationKind {
+switch site.kind {
+case .disk: .disk
+case .bucket: .bucket
+case .remote: .remote
+}
+}
 }

@@ -83,7 +83,7 @@ package struct HeadKeeper: Sendable {
         let replicas = try await context.catalog.replicas(of: history)
         let acknowledged = sparesDisks ? try await context.headsAtStores() : [:]
         let kept = try await stores.concurrently { store -> NodeID? in
-            if !store.store.site.isBucket, acknowledged[store.id] == head.sequence { return store.id }
+            if store.store.site.isDisk, acknowledged[store.id] == head.sequence { return store.id }
             let isComplete = try await isReady(store, for: head, lacking: summary.lacking(at: store.id))
             let hasHistory = history.allSatisfy {
                 replicas[$0, default: []].contains { $0.node == store.id && $0.state.counts }

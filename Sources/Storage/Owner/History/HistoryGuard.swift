@@ -59,7 +59,7 @@ package actor HistoryGuard {
     /// - Throws: `HistoryError`, `CatalogError`.
     package func check(orIn original: Original?) async throws {
         try await context.requireAllSources()
-        let spared = Set(context.stores.all.filter { sparesDisks && !$0.store.site.isBucket }.map(\.id))
+        let spared = Set(context.stores.all.filter { sparesDisks && $0.store.site.isDisk }.map(\.id))
         let known = try await context.holdingNodes().subtracting(spared)
         if acknowledged == nil { acknowledged = try await context.catalog.acknowledgedHeads() }
         do {

@@ -78,7 +78,7 @@ extension OwnerService {
     /// on with the others and the daily work repeats the check.
     private func checkOnRequest(_ store: KnownStore) async throws {
         guard store.attached != nil else { return }
-        for chore in store.store.site.isBucket ? [StoreChore.listing, .head] : [.head] {
+        for chore in store.store.site.isDisk ? [.head] : [StoreChore.listing, .head] {
             var problem: String?
             do {
                 if chore == .head { try await checkHead(of: store) }

@@ -66,7 +66,7 @@ extension OwnerService {
     func checkHead(of known: KnownStore) async throws {
         guard let holder = known.holder else { return }
         let comparison = StoreComparison(context, known.store, holder, note: logger.noting)
-        try await comparison.checkHead(isThorough: !known.store.site.isBucket)
+        try await comparison.checkHead(isThorough: known.store.site.isDisk)
     }
 
     /// Stored bytes that could not be restored without this store.

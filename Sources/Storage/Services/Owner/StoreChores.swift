@@ -30,7 +30,7 @@ actor StoreChores {
             let now = context.time.now
             let age = now.since(store.record.tendedAt ?? Timestamp(milliseconds: 0))
             let isDue = age < .zero || age >= (context.isQuietTime ? Self.day * 2 : Self.day / 2)
-            let chores: [StoreChore] = [.listing, .head, .deleting] + (store.site.isBucket ? [.rules, .sample] : [])
+            let chores = StoreChore.daily(for: store.site.kind)
             var wanting = store.record.failures.map(\.chore)
             if store.holder?.context.watch.archival != nil { wanting.append(.sample) }
             for chore in chores where isDue || wanting.contains(chore) {
@@ -60,7 +60,7 @@ actor StoreChores {
     ) async throws {
         let (context, key) = (owner.context, Key(store: store.id, chore: chore))
         guard let holder = store.holder, context.stores[store.id]?.attached === holder else { return }
-        if let retry = retries[key], retry.site == store.site, store.site.isBucket || retry.holder === holder {
+        if let retry = retries[key], retry.site == store.site, !store.site.isDisk || retry.holder === holder {
             guard context.time.uptime >= retry.uptime else { return }
         }
         var problem: String?
@@ -132,6 +132,16 @@ actor StoreChores {
         try await context.note(about: store.id) { ($0.lockedAt, $0.lockedUntil) = (now, end) }
         if LockRule.isDue(lockedUntil: end, lockFor: .seconds(store.site.lockSeconds), at: context.time.now) {
             throw Failure(.failed, "the new locks are already about to end; check the clock, or raise lock_for")
+        }
+    }
+}
+
+extension StoreChore {
+    fileprivate static func daily(for kind: StoreKind) -> [StoreChore] {
+        switch kind {
+        case .disk: [.listing, .head, .deleting]
+        case .bucket: [.listing, .head, .deleting, .rules, .sample]
+        case .remote: [.listing, .head, .deleting, .sample]
         }
     }
 }

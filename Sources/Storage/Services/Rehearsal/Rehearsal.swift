@@ -56,7 +56,7 @@ struct Rehearsal: Sendable {
 
     private func recover(from store: OwnStore, in fresh: OwnerContext) async throws -> TrialRecovery.Result {
         let index = try await preparing { try await ports.openIndex() }
-        let medium = RehearsalMedium(try ports.medium(store.site), isBucket: store.site.isBucket)
+        let medium = RehearsalMedium(try ports.medium(store.site), isDisk: store.site.isDisk)
         // The node's own ports would delete the indexes of all other stores.
         let own = StorePorts(
             medium: { _ in medium }, openIndex: { _ in StoreIndex(index, .new, complete: {}, close: { _ in }) },

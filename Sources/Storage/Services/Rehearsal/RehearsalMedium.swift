@@ -4,7 +4,7 @@ import QuloudCore
 /// a backup may add a head whose packs the rehearsal's index lacks.
 final class RehearsalMedium: StoreMedium {
     private let base: any StoreMedium
-    private let isBucket: Bool
+    private let isDisk: Bool
     private let files = Latest<[String: [UInt8]]>([:])
     private let folders = Latest<[String: [String]]>([:])
     /// The only packs that a listing shows, in order; nil for all.
@@ -12,9 +12,9 @@ final class RehearsalMedium: StoreMedium {
 
     fileprivate static let refusal = BlobStoreError(.failed, "a rehearsal may not change anything", cause: .readOnly)
 
-    init(_ base: any StoreMedium, isBucket: Bool) { (self.base, self.isBucket) = (base, isBucket) }
+    init(_ base: any StoreMedium, isDisk: Bool) { (self.base, self.isDisk) = (base, isDisk) }
 
-    var blobs: any BlobStore { Blobs(base: base.blobs, isBucket: isBucket, shown: shown) }
+    var blobs: any BlobStore { Blobs(base: base.blobs, isDisk: isDisk, shown: shown) }
     var delay: Latest<BlobStoreError?> { base.delay }
 
     func identity() async throws(BlobStoreError) -> NodeID? { try await base.identity() }
@@ -45,7 +45,7 @@ final class RehearsalMedium: StoreMedium {
 
     private struct Blobs: BlobStore, BlobBatch {
         let base: any BlobStore
-        let isBucket: Bool
+        let isDisk: Bool
         let shown: Latest<[PackID]?>
 
         var appends: Bool { false }
@@ -58,7 +58,7 @@ final class RehearsalMedium: StoreMedium {
 
         /// `StoreBlobs` cannot see that this is a bucket, which would bill the question.
         func room() async throws(BlobStoreError) -> DiskRoom {
-            isBucket ? DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60) : try await base.room()
+            isDisk ? try await base.room() : DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60)
         }
 
         func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {

@@ -28,7 +28,7 @@ extension Failure {
         let newKey =
             "to set a new key, run `sudo quloud stores edit \(Wording.argument(store.name)) --credentials FILE`"
         let newOwner = "run `\(store.addCommand)` to give it to the node's user"
-        self.init(.failed, error.description, hint: store.site.isBucket ? newKey : newOwner)
+        self.init(.failed, error.description, hint: store.site.isDisk ? newOwner : newKey)
     }
 
     static func unwritable(_ store: OwnStore, because obstacle: String) -> Failure {
@@ -52,7 +52,7 @@ extension Failure {
     }
 
     static func emptied(_ store: OwnStore, hasOther: Bool = false) -> Failure {
-        let isTaken = hasOther && store.site.isBucket
+        let isTaken = hasOther && !store.site.isDisk
         let oldVersions = "if the bucket is versioned, a restore with --from and --as-of still reads it; "
         let again =
             "put it back if it was moved, or start it again with `\(store.addCommand)` and `sudo quloud backup --all`"

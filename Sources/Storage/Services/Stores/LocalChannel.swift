@@ -27,7 +27,7 @@ package final class LocalChannel: HolderChannel {
     ///   - lastProgress: the uptime at which the store last got something done.
     ///   - obstacle: why the holder takes nothing now.
     package init(
-        to node: NodeID, over queues: LocalQueues, isBucket: Bool,
+        to node: NodeID, over queues: LocalQueues, isDisk: Bool,
         answer: @escaping @Sendable (Question) async -> [UInt8]?, lastProgress: @escaping @Sendable () -> Duration,
         obstacle: @escaping @Sendable () -> FabricError?
     ) {
@@ -36,15 +36,15 @@ package final class LocalChannel: HolderChannel {
         self.answer = answer
         self.lastProgress = lastProgress
         self.obstacle = obstacle
-        answerPatience = isBucket ? MediumDeadline.unresponsive * 2 : MediumDeadline.unresponsive + .seconds(5)
+        answerPatience = isDisk ? MediumDeadline.unresponsive + .seconds(5) : MediumDeadline.unresponsive * 2
     }
 
     package convenience init(
-        to holder: AnswerQuestions, over queues: LocalQueues, isBucket: Bool = false,
+        to holder: AnswerQuestions, over queues: LocalQueues, isDisk: Bool = true,
         obstacle: @escaping @Sendable () -> FabricError? = { nil }
     ) {
         self.init(
-            to: holder.context.keys.id, over: queues, isBucket: isBucket, answer: { await holder.answer($0) },
+            to: holder.context.keys.id, over: queues, isDisk: isDisk, answer: { await holder.answer($0) },
             lastProgress: { holder.context.watch.lastProgress }, obstacle: obstacle)
     }
 

@@ -3,6 +3,7 @@ import QuloudCore
 /// The packs of an own store as its holder sees them. It keeps a store that is only read unchanged.
 struct StoreBlobs: BlobStore {
     let medium: any StoreMedium
+    let isDisk: Bool
     let isReadOnly: Bool
     private var base: any BlobStore { medium.blobs }
 
@@ -28,9 +29,9 @@ struct StoreBlobs: BlobStore {
         if !isReadOnly { try await base.quarantine(pack) }
     }
 
-    /// A bucket is not asked: it has no answer, and bills the question. Only a refused write shows its cap.
+    /// A server is not asked: few have an answer, and some bill the question. Only a refused write shows its cap.
     func room() async throws(BlobStoreError) -> DiskRoom {
-        medium is any BucketMedium ? DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60) : try await base.room()
+        isDisk ? try await base.room() : DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60)
     }
 
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {

@@ -7,6 +7,7 @@ final class StoreFiles: Sendable {
     private let id: NodeID
     private let key: StoreKeyFile.Content
     private let medium: any StoreMedium
+    private let isDisk: Bool
     private let noteDamage: @Sendable (String) async -> Void
     /// Reported, and not written again yet.
     private let damaged = Mutex<Set<String>>([])
@@ -14,16 +15,17 @@ final class StoreFiles: Sendable {
     private static let markers = ["format", "format.copy"]
 
     init(
-        of id: NodeID, key: StoreKeyFile.Content, on medium: any StoreMedium,
+        of id: NodeID, key: StoreKeyFile.Content, on medium: any StoreMedium, isDisk: Bool,
         noteDamage: @escaping @Sendable (String) async -> Void
     ) {
         (self.id, self.key, self.medium, self.noteDamage) = (id, key, medium, noteDamage)
+        self.isDisk = isDisk
     }
 
     /// Writes those that are damaged, missing, or sealed for other keys.
     func mend(for keys: OwnerKeys) async throws {
         try await mendKeyFiles(for: keys)
-        if !(medium is any BucketMedium) { try await mendMarkers() }
+        if isDisk { try await mendMarkers() }
     }
 
     private func mendKeyFiles(for keys: OwnerKeys) async throws {

@@ -26,7 +26,7 @@ final class StoreHolder: AttachedStore {
     ) {
         let member = owner.ownNode ?? keys.id
         let queues = LocalQueues(member: member, time: owner.time)
-        let blobs = StoreBlobs(medium: medium, isReadOnly: writeObstacle != nil)
+        let blobs = StoreBlobs(medium: medium, isDisk: store.site.isDisk, isReadOnly: writeObstacle != nil)
         reserve = OwnStore.reserve(sharesDisk: sharesDisk)
         let noteDamage: @Sendable (String) async -> Void = { text in
             note(Note(.ownStoreFailed, subject: "store \(store.name)", text))
@@ -41,8 +41,8 @@ final class StoreHolder: AttachedStore {
         settings.leaseMax = OwnStore.lease
         settings.capacityBytes = 1 << 60
         settings.reserveFreeBytes = reserve
-        // A bucket takes a while to confirm each object, and the line would stand idle meanwhile.
-        if medium is any BucketMedium { settings.commitsMax = 3 }
+        // A server takes a while to confirm each object, and the line would stand idle meanwhile.
+        if !store.site.isDisk { settings.commitsMax = 3 }
         settings.emptiesTrashEarly = writeObstacle == nil
         let context = HolderContext(
             keys: keys, index: index.index, heads: heads, blobs: blobs, fabric: queues, time: owner.clock,
@@ -55,13 +55,13 @@ final class StoreHolder: AttachedStore {
         context.owners.note(.own, of: member)
         node = KnownNode(id: keys.id, agreementKey: keys.agreementKey, label: "", lastSeen: owner.time.now)
         let key = StoreKeyFile.Content(secret: secret, name: store.name)
-        files = StoreFiles(of: keys.id, key: key, on: medium, noteDamage: noteDamage)
+        files = StoreFiles(of: keys.id, key: key, on: medium, isDisk: store.site.isDisk, noteDamage: noteDamage)
         var parts = HolderMedium(blobs: blobs, heads: heads)
-        if medium is any BucketMedium { parts.interrupt = medium.close }
+        if !store.site.isDisk { parts.interrupt = medium.close }
         parts.close = medium.close
         let host = HolderHost(index, parts, context)
         self.host = host
-        channel = LocalChannel(to: AnswerQuestions(context), over: queues, isBucket: store.site.isBucket) {
+        channel = LocalChannel(to: AnswerQuestions(context), over: queues, isDisk: store.site.isDisk) {
             (host.isClosed ? "it is no longer there" : context.watch.problem).map { FabricError(.failed, $0) }
         }
         host.start { await AcceptChunks(context).run() }

@@ -44,7 +44,7 @@ package actor StoreKeeper {
 
     /// Checks again which open disks are shared with a backup set, after the folders of the sets have changed.
     package func examineDisks() async throws {
-        for known in context.stores.attached where !known.store.site.isBucket {
+        for known in context.stores.attached where known.store.site.isDisk {
             let sharesDisk = await opener.ports.sharesDisk(known.store.site)
             guard !Task.isCancelled else { return }
             try await context.note(about: known.id) { $0.sharesDisk = sharesDisk }
@@ -62,7 +62,7 @@ package actor StoreKeeper {
     private func checkDisks() async {
         // A command has only just opened its stores, and compared them.
         guard opener.isDaemon else { return }
-        let disks = context.stores.attached.filter { !$0.store.site.isBucket }.compactMap { sockets[$0.id]?.socket }
+        let disks = context.stores.attached.filter { $0.store.site.isDisk }.compactMap { sockets[$0.id]?.socket }
         for disk in disks { await disk.expectSpotCheck() }
         await look(at: disks)
     }

@@ -8,7 +8,7 @@ extension StoreOpener {
     func noteSources(of newest: [Snapshot], onDiskOf store: OwnStore) async throws {
         // The paths of an import or of a program's data are not folders of this machine.
         let ofFolders = newest.filter { $0.notes.importMark == nil && !$0.isOfProgram }
-        guard !store.site.isBucket, store.role != nil, !ofFolders.isEmpty else { return }
+        guard store.site.isDisk, store.role != nil, !ofFolders.isEmpty else { return }
         // A source that does not respond leaves the last result standing.
         guard let near = await ports.foldersOnDisk(store.site, ofFolders.flatMap(Self.folders)) else { return }
         let examined = Set(ofFolders.map(\.series.key))

@@ -18,8 +18,8 @@ struct StoreOpener: Sendable {
         let isWritten = mayWrite && store.role != nil && !context.settings.readsOnly
         if isWritten { try await context.limitLockedUntil(of: store) }
         let obstacle = isWritten ? await medium.writeObstacle() : StoreHolder.readOnly
-        let sharesDisk = store.site.isBucket ? false : await ports.sharesDisk(store.site)
-        if !store.site.isBucket, let volume = await ports.volume(store.site) {
+        let sharesDisk = store.site.isDisk ? await ports.sharesDisk(store.site) : false
+        if store.site.isDisk, let volume = await ports.volume(store.site) {
             // It is saved with the rest once the store is open.
             context.stores.change(store.id) { $0.record.volume = volume }
         }
@@ -53,7 +53,7 @@ struct StoreOpener: Sendable {
     ) async throws {
         let comparison = StoreComparison(context, store, holder, note: note)
         // A disk may be an older clone, and listing it is free.
-        if !store.site.isBucket || mayLackPacks || index != .whole || holder.writeObstacle != nil {
+        if store.site.isDisk || mayLackPacks || index != .whole || holder.writeObstacle != nil {
             try await comparison.run(trustingTables: index == .new || holder.writeObstacle != nil)
         }
         try await comparison.checkCatalog(always: index != .whole)

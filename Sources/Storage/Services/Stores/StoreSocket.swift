@@ -37,7 +37,7 @@ actor StoreSocket {
 
     private static let diskPause: Duration = .seconds(2)
     /// Providers bill every request.
-    private static let bucketPause: Duration = .seconds(300)
+    private static let serverPause: Duration = .seconds(300)
     /// A disk that was ejected and never unplugged must not stay unused for ever.
     private static let ejectedFor: Duration = .seconds(3600)
 
@@ -82,7 +82,7 @@ actor StoreSocket {
     }
 
     private func mayLeaveAsleep() async -> Bool {
-        guard !site.isBucket, let disk = (medium ?? (try? opener.ports.medium(site))) as? any SleepingDisk else {
+        guard site.isDisk, let disk = (medium ?? (try? opener.ports.medium(site))) as? any SleepingDisk else {
             return false
         }
         let stamp = await disk.activityStamp()
@@ -110,7 +110,7 @@ actor StoreSocket {
             try await follow(known)
             backoff.reset()
             lastFailure = nil
-            return site.isBucket ? Self.bucketPause : Self.diskPause
+            return site.isDisk ? Self.diskPause : Self.serverPause
         } catch {
             guard !Task.isCancelled else { return .zero }
             let failure = Failure(error, of: known.store)
@@ -123,7 +123,7 @@ actor StoreSocket {
             // The deadline has only just passed, so it also answers those who asked meanwhile.
             looks.update { $0.done = $0.asked }
             // Looking at a disk that hangs makes no call.
-            return site.isBucket ? backoff.next() : Self.diskPause
+            return site.isDisk ? Self.diskPause : backoff.next()
         }
     }
 
@@ -161,7 +161,7 @@ actor StoreSocket {
         let room = try await medium.room()
         context.stores.change(id) { ($0.freeBytes, $0.isInUse) = (room?.freeBytes, isInUse) }
         // The kernel answers a look from its cache, even while another call is blocked.
-        if !site.isBucket, let delay = medium.delay.value { return apply(.busy(Failure(ofStore: delay))) }
+        if site.isDisk, let delay = medium.delay.value { return apply(.busy(Failure(ofStore: delay))) }
         apply(.passedCheck(isChallenge: false))
     }
 
@@ -176,7 +176,7 @@ actor StoreSocket {
     }
 
     private func noteChanges() async throws {
-        guard opener.isDaemon, !site.isBucket, let disk = try currentMedium() as? any WatchedDisk else { return }
+        guard opener.isDaemon, site.isDisk, let disk = try currentMedium() as? any WatchedDisk else { return }
         let stamp = await disk.changeStamp()
         if stamp != changeStamp { (changeStamp, isSpotCheckDue) = (stamp, true) }
     }
@@ -213,7 +213,7 @@ actor StoreSocket {
 
     /// Whether this is the very file system or bucket that had the store.
     private func isEmptied(_ known: KnownStore, finding other: NodeID?) async throws -> Bool {
-        if site.isBucket { return true }
+        if !site.isDisk { return true }
         // Cloned disks share their id, so one with another store may be the other disk of a rotation.
         guard other == nil, let fileSystem = known.record.fileSystem else { return false }
         let medium = try currentMedium()
@@ -250,7 +250,7 @@ actor StoreSocket {
         apply(.opening)
         isSpotCheckDue = false
         // Opening fails unless the store is still there, so this is not the id of the mount point.
-        let fileSystem = site.isBucket ? "\(site.endpoint) \(site.place)" : try await medium.fileSystemID()
+        let fileSystem = site.isDisk ? try await medium.fileSystemID() : "\(site.endpoint) \(site.place)"
         // A store in a new place may be an incomplete copy.
         let mayLackPacks = missesPacks || known.record.emptiedAt != nil || known.record.fileSystem != fileSystem
         let opened = try await opener.open(known.store, on: medium, mayLackPacks: mayLackPacks)

@@ -90,6 +90,7 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     /// The node has no snapshot that the store could have; nil otherwise.
     package var hasNoSnapshot: Bool?
 
+    package var kind: StoreKind { StoreKind(place: place) }
     package var isAway: Bool { state == .unplugged || state == .ejected }
 }
 
@@ -112,7 +113,7 @@ extension StoreStatus {
             isCurrent: isCurrent && store.role != nil && record.emptiedAt == nil,
             currentAt: record.currentAt?.milliseconds,
             dueAt: known.dueAt(now).milliseconds,
-            mayUnplug: !store.site.isBucket && !known.isInUse && !status.mayHang && (isCurrent || store.role == nil),
+            mayUnplug: store.site.isDisk && !known.isInUse && !status.mayHang && (isCurrent || store.role == nil),
             freeBytes: known.attached == nil ? nil : known.freeBytes, listedAt: record.listedAt?.milliseconds,
             needsOldPhrase: store.role != nil && record.owner != nil && record.owner != phrase,
             sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn(at: now))
@@ -126,7 +127,7 @@ extension StoreStatus {
             destination?.cause = full.message
             destination?.since = nil
         }
-        guard store.site.isBucket else { return }
+        guard !store.site.isDisk else { return }
         bucket = Bucket(
             endpoint: store.site.endpoint, samplePercent: store.samplePercent, sampledBytes: record.sample.bytes,
             sampledChunks: record.sample.chunks, sampledSince: record.sample.since.milliseconds,

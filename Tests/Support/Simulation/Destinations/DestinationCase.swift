@@ -6,7 +6,7 @@ package struct DestinationCase: Sendable {
     enum Route: String, Sendable {
         case linkedMember = "linked-member"
         case relayedMember = "relayed-member"
-        case stranger, disk, bucket
+        case stranger, disk, bucket, remote
 
         static func all(to kind: DestinationKind) -> [Route] {
             switch kind {
@@ -14,12 +14,16 @@ package struct DestinationCase: Sendable {
             case .stranger: [.stranger]
             case .disk: [.disk]
             case .bucket: [.bucket]
+case .remote: [.remote]
             }
         }
 
+        /// An own store that is reached over a line.
+        var isServer: Bool { self == .bucket || self == .remote }
+
         var isStore: Bool {
             switch self {
-            case .disk, .bucket: true
+            case .disk, .bucket, .remote: true
             case .linkedMember, .relayedMember, .stranger: false
             }
         }

@@ -69,7 +69,7 @@ extension TestDestination {
 
     private func takeAway() -> Remedy {
         switch route {
-        case .bucket: return strike { $0 == .openIndex ? nil : .fail(Self.unconnected) }
+        case .bucket, .remote: return strike { $0 == .openIndex ? nil : .fail(Self.unconnected) }
         case .disk:
             store?.place.setPlugged(false)
             return { [store] in store?.place.setPlugged(true) }
@@ -96,7 +96,7 @@ extension TestDestination {
     private func fill() -> Remedy {
         let capacity = blobs.usedBytes
         let free: @Sendable () -> Int64 = { [blobs] in max(0, capacity - blobs.usedBytes) }
-        let error = route == .bucket ? Self.overQuota : Self.noSpace
+        let error = route.isServer ? Self.overQuota : Self.noSpace
         var rule = MediumFaults.Rule(freeBytes: free)
         rule.effect = { call in
             guard case .write(let bytes) = call, bytes > free() else { return nil }
@@ -107,7 +107,7 @@ extension TestDestination {
 
     private func makeReadOnly() -> Remedy {
         switch route {
-        case .bucket: return strike { $0.changesStore ? .fail(Self.forbidden) : nil }
+        case .bucket, .remote: return strike { $0.changesStore ? .fail(Self.forbidden) : nil }
         case .disk:
             let effect: @Sendable (MediumFaults.Call) -> MediumFaults.Effect? = {
                 $0.changesStore ? .fail(Self.readOnly) : nil
@@ -142,7 +142,7 @@ extension TestDestination {
 
     private func refuse() -> Remedy {
         switch route {
-        case .bucket: return strike { $0 == .openIndex ? nil : .fail(Self.forbidden) }
+        case .bucket, .remote: return strike { $0 == .openIndex ? nil : .fail(Self.forbidden) }
         case .disk: return strike { $0 == .openIndex ? nil : .fail(Self.denied) }
         case .stranger:
             network.hostFault.set(.refusing)

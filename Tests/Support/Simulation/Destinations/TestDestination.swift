@@ -33,10 +33,10 @@ final class TestDestination: Sendable {
             (store, blobs) = (nil, InMemoryBlobStore())
             return
         }
-        let place = InMemoryStorePlace(isBucket: route == .bucket)
+        let place = InMemoryStorePlace(route == .bucket ? .bucket : route == .remote ? .remote : .disk)
         place.change { ($0.id, $0.files) = (keys.id, [StoreKeyFile.name: key.bytes]) }
         // A message that has only the place does not name the store.
-        let site = StoreSite((place.isBucket ? "s3://" : "/mnt/") + keys.id.short)
+        let site = StoreSite((route == .bucket ? "s3://" : route == .remote ? "rclone:box:" : "/mnt/") + keys.id.short)
         (store, blobs) = ((OwnStore(wanted, id: keys.id, at: site), place), place.blobs)
     }
 

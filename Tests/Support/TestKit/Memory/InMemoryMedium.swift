@@ -16,17 +16,23 @@ package final class InMemoryStorePlace: Sendable {
     }
 
     package let blobs: InMemoryBlobStore
-    package let isBucket: Bool
+    package let kind: StoreKind
     private let state: Mutex<State>
 
-    package init(isBucket: Bool = false, totalBytes: Int64 = 1 << 40) {
+    package var isBucket: Bool { kind == .bucket }
+
+    package convenience init(isBucket: Bool = false, totalBytes: Int64 = 1 << 40) {
+        self.init(isBucket ? .bucket : .disk, totalBytes: totalBytes)
+    }
+
+    package init(_ kind: StoreKind, totalBytes: Int64 = 1 << 40) {
         blobs = InMemoryBlobStore(totalBytes: totalBytes, appends: false)
-        self.isBucket = isBucket
+        self.kind = kind
         state = Mutex(State())
     }
 
     private init(_ other: InMemoryStorePlace) {
-        (blobs, isBucket) = (other.blobs.copy(), other.isBucket)
+        (blobs, kind) = (other.blobs.copy(), other.kind)
         state = Mutex(other.content)
     }
 
@@ -65,11 +71,11 @@ private class InMemoryMedium: StoreMedium, WatchedDisk, @unchecked Sendable {
     func changeStamp() -> Int? { place.blobs.stamp.value }
 
     func identity() throws(BlobStoreError) -> NodeID? {
-        if place.isBucket { return try present().id }
+        if place.kind != .disk { return try present().id }
         return place.isPlugged && place.content.mount == mount ? place.content.id : nil
     }
 
-    func fileSystemID() -> String? { place.isPlugged && !place.isBucket ? "disk" : nil }
+    func fileSystemID() -> String? { place.isPlugged && place.kind == .disk ? "disk" : nil }
 
     func writeObstacle() -> String? { place.content.isReadOnly ? "it is mounted read-only" : nil }
 
@@ -82,7 +88,7 @@ private class InMemoryMedium: StoreMedium, WatchedDisk, @unchecked Sendable {
         place.change { $0.id = id }
     }
 
-    func room() async throws(BlobStoreError) -> DiskRoom? { place.isBucket ? nil : try await place.blobs.room() }
+    func room() async throws(BlobStoreError) -> DiskRoom? { place.kind != .disk ? nil : try await place.blobs.room() }
 
     func read(_ name: String) throws(BlobStoreError) -> [UInt8]? { try present().files[name] }
 

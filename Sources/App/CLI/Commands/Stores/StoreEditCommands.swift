@@ -114,7 +114,7 @@ struct AddStoreCommand: Command {
     private func advice(_ prepared: StoreSetup.Prepared, isKnown: Bool, _ configuration: Configuration) -> [String] {
         let store = prepared.store
         var lines: [String] = []
-        guard !store.isReadOnly, !isKnown || store.site.isBucket else { return [] }
+        guard !store.isReadOnly, !isKnown || !store.site.isDisk else { return [] }
         if store.site.isBucket {
             let forecast = BucketForecast(
                 storedBytes: prepared.sealedBytes, samplePercent: store.samplePercent, lockFor: store.lockFor)

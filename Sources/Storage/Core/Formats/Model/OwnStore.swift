@@ -6,9 +6,23 @@ package enum StoreRole: Int, Codable, Sendable {
     case counted = 2
 }
 
+/// The kinds of places that an own store can be in.
+package enum StoreKind: String, Codable, Sendable, CaseIterable {
+    case disk, bucket
+    /// Anything that rclone reaches, such as an SFTP server or a cloud drive.
+    case remote
+
+    package static let remotePrefix = "rclone:"
+
+    package init(place: String) {
+        let lowered = place.lowercased()
+        self = lowered.hasPrefix("s3://") ? .bucket : lowered.hasPrefix(Self.remotePrefix) ? .remote : .disk
+    }
+}
+
 /// Where a store is, and how to reach it.
 package struct StoreSite: Codable, Sendable, Equatable {
-    /// A folder, or "s3://bucket/prefix".
+    /// A folder, "s3://bucket/prefix" or "rclone:remote:path".
     package var place: String
     package var endpoint = ""
     package var region = "us-east-1"
@@ -20,10 +34,14 @@ package struct StoreSite: Codable, Sendable, Equatable {
 
     package init(_ place: String) { self.place = place }
 
-    package var isBucket: Bool { place.lowercased().hasPrefix("s3://") }
+    package var kind: StoreKind { StoreKind(place: place) }
+    /// A folder of this machine. Every other kind is reached over a line, with credentials.
+    package var isDisk: Bool { kind == .disk }
+    /// Only for what S3 alone has, such as an endpoint, versions and locks. What is no bucket need not be a disk.
+    package var isBucket: Bool { kind == .bucket }
 }
 
-/// A disk or bucket that the owner's node uses directly, as it is configured.
+/// A disk, bucket or remote that the owner's node uses directly, as it is configured.
 package struct OwnStore: Sendable, Equatable {
     package let name: String
     /// Of the holder that the node runs for it. Its marker has the same bytes.

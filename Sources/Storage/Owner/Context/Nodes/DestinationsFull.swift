@@ -30,6 +30,7 @@ package struct SpaceShortage: Sendable, Equatable {
     /// Completes "NAME is full"; empty if the cause is unknown.
     package var explanation: String {
         guard kind != .bucket else { return ": the bucket has reached its cap" }
+        guard kind != .remote else { return ": the server has no space left for it" }
         switch limit {
         case nil: return ""
         case .quota: return ": this node has reached its quota there"
@@ -53,6 +54,7 @@ package struct SpaceShortage: Sendable, Equatable {
         case .member: "ask its administrator to \(request); or add a holder; or \(freeingAtMember)"
         case .disk: "free some space on the disk, or add a larger one, or \(forgetting)"
         case .bucket: "raise the cap at the provider, or \(forgetting)\(delay)"
+        case .remote: "free some space on the server or raise its quota, or \(forgetting)"
         }
     }
 
@@ -198,7 +200,7 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
                 switch shortage.kind {
                 case .member: Self.names(of: [node: label], name).joined()
                 case .stranger: Strangers.namePrefix + node.short
-                case .disk, .bucket: "store \(label)"
+                case .disk, .bucket, .remote: "store \(label)"
                 }
             return (name: called, shortage: shortage)
         }.sorted { $0.name < $1.name }

@@ -7,8 +7,17 @@ package struct RecoverySource: Sendable, Equatable {
         case disk, bucket, member
         /// Holders that are not known one by one, such as strangers. The answer of any peer will do.
         case network
+        case remote
 
-        package var isStore: Bool { self == .disk || self == .bucket }
+        package var isStore: Bool { self == .disk || self == .bucket || self == .remote }
+
+init(_ store: StoreKind) {
+switch store {
+case .disk: self = .disk
+case .bucket: self = .bucket
+case .remote: self = .remote
+}
+}
     }
 
     package let id: NodeID
@@ -28,7 +37,7 @@ package struct RecoverySource: Sendable, Equatable {
     package init(_ store: OwnStore) {
         var site = StoreSite(store.site.place)
         (site.endpoint, site.region) = (store.site.endpoint, store.site.region)
-        self.init(id: store.id, kind: site.isBucket ? .bucket : .disk, name: store.name, site: site)
+        self.init(id: store.id, kind: Kind(site.kind), name: store.name, site: site)
     }
 
     /// "disk usb"

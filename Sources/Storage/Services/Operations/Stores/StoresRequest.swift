@@ -38,8 +38,9 @@ package struct EjectStoreRequest: Operation {
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StoreStatus {
         let owner = try node.owner()
         let (context, known) = (owner.context, try owner.store(named: store))
-        guard !known.store.site.isBucket else {
-            throw Failure(.usage, "\(store) is a bucket, which cannot be ejected", hint: "see `quloud help stores`")
+        guard known.store.site.isDisk else {
+            let kind = known.store.site.kind.rawValue
+throw Failure(.usage, "\(store) is a \(kind), which cannot be ejected", hint: "see `quloud help stores`")
         }
         if !isImmediate, known.writable != nil, try await !owner.currentStores().contains(known.id) {
             try await owner.catchUpStores(observer: OperationEvent.observer(emit))
