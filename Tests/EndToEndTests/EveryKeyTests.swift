@@ -121,7 +121,7 @@ import Testing
             "backup.vault": "'other'", "backup.pieces": "'2 of 3'", "backup.before": "'true'", "backup.after": "'true'",
             "backup.dumps": "['postgresql://ada@127.0.0.1:9/shop']", "backup.read_from": "['\(folder)/documents']",
             "backup.keep.tags": "['a']", "notify.name": "'renamed'", "notify.on": "['loss']",
-            "notify.command": "'true'",
+            "notify.command": "'true'", "backup.to": "['@members']", "backup.former_names": "['earlier']",
         ]
         let noCommand = ["notify.command": "''"]
         let groups: [Pair.Settings] = [

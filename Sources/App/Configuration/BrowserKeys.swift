@@ -20,6 +20,7 @@ package enum BrowserKeys {
             "paths", "schedule", "excludes", "exclude_caches", "exclude_larger_than", "one_file_system", "vault",
             "quorum", "pieces", "up", "keep.last", "keep.hourly", "keep.daily", "keep.weekly", "keep.monthly",
             "keep.yearly", "keep.within", "keep.tags", "exclude_ignore_case", "btrfs_snapshot", "ignore_inode", "dumps",
+            "to", "suspended",
         ])
     package static let channel = keys(
         ConfigurationKey.notifyKeys, \.name, ["on", "mail", "smtp", "smtp_tls", "smtp_user", "mail_from"] + webKeys)

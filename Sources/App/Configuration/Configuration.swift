@@ -184,6 +184,11 @@ package struct Configuration: Sendable, Equatable {
         package var name = ""
         package var paths: [String] = []
         package var schedule = ""
+        package var isSuspended = false
+        /// Names of stores, and "@members". Empty: everywhere.
+        package var to: [String] = []
+        /// Snapshots with these names become the set's.
+        package var formerNames: [String] = []
         package var excludes: [String] = []
         package var excludeFile = ""
         package var excludeIgnoreCase = false

@@ -15,6 +15,20 @@ extension ConfigurationKey {
             missed runs, the node runs one backup to catch up. If empty, the set is only backed up manually.
             """,
             check: ConfigurationCheck.schedule),
+        .flag(
+            backup, "suspended", \.backup.isSuspended,
+            "Whether the set's schedule is suspended. Its snapshots stay, and status says that it is suspended."),
+        .list(
+            backup, "to", \.backup.to,
+            """
+            Where the set's files go: names of stores, and "@members" for the network, such as ["usb", "@members"]. \
+            Without this key, they go everywhere.
+            """,
+            check: { $0.isEmpty ? "is not a destination; use the name of a store, or \"@members\"" : nil }),
+        .list(
+            backup, "former_names", \.backup.formerNames,
+            "Snapshots of sets with these names become this set's. `quloud sets rename` sets it.",
+            check: ConfigurationCheck.setName),
         .list(
             backup, "excludes", \.backup.excludes,
             "Patterns to exclude in addition to [owner] excludes, in the same syntax.",

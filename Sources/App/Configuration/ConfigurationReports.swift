@@ -40,6 +40,10 @@ package struct ConfiguredSet: Encodable, Sendable {
     package let paths: [String]
     /// Missing if the set is only backed up manually.
     package let schedule: String?
+    /// Whether its schedule is suspended.
+    package let isSuspended: Bool
+    /// The names of its stores, and "@members" for the network. Missing if the set goes everywhere.
+    package let to: [String]?
     package let excludes: [String]
     /// The retention policy in words; missing if all snapshots are kept.
     package let keep: String?
@@ -49,11 +53,13 @@ package struct ConfiguredSet: Encodable, Sendable {
     package init(_ set: Configuration.Backup) {
         let one = Configuration(backup: set)
         let others = ConfigurationKey.backupKeys.filter { key in
-            !["name", "paths", "schedule", "excludes"].contains(key.name) && !key.name.hasPrefix("keep.")
+            !["name", "paths", "schedule", "excludes", "to", "suspended"].contains(key.name)
+                && !key.name.hasPrefix("keep.")
                 && key.read(one) != key.defaultValue
         }
         options = Dictionary(uniqueKeysWithValues: others.map { ($0.name, $0.text($0.read(one))) })
         (name, paths, excludes) = (set.name, set.paths, set.excludes)
+        (isSuspended, to) = (set.isSuspended, set.to.isEmpty ? nil : set.to)
         (schedule, keep) = (set.schedule.isEmpty ? nil : set.schedule, set.keep.text)
     }
 }

@@ -51,6 +51,9 @@ enum ConfigurationRules {
             if !set.readFrom.isEmpty, set.readFrom.count != set.paths.count {
                 complain("\(quoted(set.name)): read_from needs one place for each of the paths")
             }
+            for message in set.complaints(aboutDestinationsAmong: configuration.stores) {
+                complain("\(quoted(set.name)): \(message)")
+            }
             if set.tags.count > SnapshotNotes.tagsMax { complain("\(quoted(set.name)): has more than 16 tags") }
             if !configuration.owner.enabled { complain("\(quoted(set.name)): requires [owner] enabled = true") }
         }

@@ -31,7 +31,7 @@ import Testing
         #expect(sets[0].paths == ["/home/ada/Pictures", "/srv/photos", "/etc/quloud/scans"])
         #expect(sets[0].keep.last == 3 && sets[0].keep.monthly == 12 && sets[0].keep.within == .seconds(14 * 86_400))
         #expect(sets[1].paths == ["/var/mail"] && sets[1].keep.daily == 7 && sets[1].keep.last == 0)
-        let set = BackupSet(sets[1])
+        let set = BackupSet(sets[1], stores: [])
         #expect(set.leavesOut.filesAbove == 1 << 30 && set.schedule == nil && set.quorum == nil)
     }
 

@@ -97,7 +97,7 @@ import Testing
     @Test(arguments: ["2:30", "Daily 2:30am", "daily at 02:30", "@daily", "every 6 hours", "sat-sun"])
     func ordinarySchedulesAreAccepted(text: String) throws {
         let configuration = try resolve(Self.backup + "schedule = \"\(text)\"")
-        #expect(BackupSet(configuration.backups[0]).schedule != nil)
+        #expect(configuration.sets[0].schedule != nil)
     }
 
     @Test func aWordThatOnlyBeginsLikeADayIsRefused() {

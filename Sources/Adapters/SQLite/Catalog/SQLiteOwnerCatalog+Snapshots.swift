@@ -96,7 +96,7 @@ extension SQLiteOwnerCatalog: SnapshotCatalog {
             .integer(snapshot.manifest.plainSize), .integer(snapshot.files), .integer(snapshot.directories),
             .integer(snapshot.bytes), .integer(snapshot.problems), .bits(snapshot.manifest.epoch.value),
             .integer(isLearnt ?? 1), .text(snapshot.notes.storedSet),
-            .text(snapshot.notes.tags.joined(separator: "\n")),
+            .text(snapshot.notes.storedTags.joined(separator: "\n")),
             .integer(snapshot.notes.isPinned ? 1 : 0), .integer(snapshot.manifest.sealedSize))
         let key = database.lastInsertedKey
         for (position, root) in snapshot.roots.enumerated() {

@@ -15,6 +15,8 @@ package struct SnapshotReport: Codable, Sendable, Equatable {
     package var set = ""
     package var tags: [String] = []
     package var isPinned = false
+    /// Where its files are to be: the ids of stores, and "@members" for the network. Absent for everywhere.
+    package var to: [String]?
     /// True if it has only what an unfinished backup had read so far; otherwise absent.
     package var isPartial: Bool?
     /// True if `quloud rewrite` has removed entries from it.
@@ -41,6 +43,9 @@ extension SnapshotReport {
             files: snapshot.files, directories: snapshot.directories, bytes: snapshot.bytes,
             problems: snapshot.problems, set: snapshot.notes.storedSet, tags: snapshot.notes.shownTags,
             isPinned: snapshot.notes.isPinned)
+        if case .only(let stores, let members) = snapshot.notes.reach {
+            to = stores.sorted().map(\.description) + (members ? [Reach.membersName] : [])
+        }
         isPartial = snapshot.notes.isPartial ? true : nil
         isRewritten = snapshot.notes.isRewritten ? true : nil
         hold = snapshot.notes.hold.map { Held(until: $0.until.milliseconds, files: $0.files, bytes: $0.bytes) }

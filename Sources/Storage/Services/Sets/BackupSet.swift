@@ -8,6 +8,10 @@ package struct BackupSet: Sendable, Equatable {
     package var paths: [String]
     /// `nil`: only when somebody asks.
     package var schedule: Schedule?
+    /// Its schedule rests until it is resumed.
+    package var isSuspended = false
+    /// Where its file content goes.
+    package var reach = Reach.everywhere
     /// Patterns besides those of the configuration.
     package var excludes: [String] = []
     /// A file with more of them, one in each line; empty for none.

@@ -14,8 +14,8 @@ extension SnapshotNotes {
     }
 
     package init(storedSet: String, tags: [String] = [], isPinned: Bool = false) {
-        self.init(tags: tags, isPinned: isPinned)
-        self.storedSet = storedSet
+        self.init(isPinned: isPinned)
+        (self.storedSet, storedTags) = (storedSet, tags)
     }
 }
 

@@ -28,6 +28,8 @@ package struct SnapshotNotes: Sendable, Equatable {
     package var isPinned = false
     /// It has what an unfinished backup had read so far.
     package var isPartial = false
+    /// Where its file content is to be.
+    package var reach = Reach.everywhere
 
     package init(set: String = "", tags: [String] = [], isPinned: Bool = false) {
         self.set = set

@@ -95,8 +95,8 @@ extension WireWriter {
         put(snapshot.bytes)
         put(UInt32(clamping: snapshot.problems))
         put(short: snapshot.notes.storedSet.utf8)
-        put(snapshot.notes.tags.count, as: UInt8.self)
-        for tag in snapshot.notes.tags { put(short: tag.utf8) }
+        put(snapshot.notes.storedTags.count, as: UInt8.self)
+        for tag in snapshot.notes.storedTags { put(short: tag.utf8) }
         put(UInt8(snapshot.notes.isPinned ? 1 : 0))
     }
 }
@@ -123,7 +123,9 @@ extension WireReader {
         )
         let problems = try integer(UInt32.self)
         var notes = SnapshotNotes(storedSet: try text())
-        for _ in 0..<(try integer(UInt8.self)) { notes.tags.append(try text()) }
+        var tags: [String] = []
+        for _ in 0..<(try integer(UInt8.self)) { tags.append(try text()) }
+        notes.storedTags = tags
         let pinned = try integer(UInt8.self)
         guard pinned <= 1 else { throw .outOfRange("pin of a snapshot") }
         notes.isPinned = pinned == 1
