@@ -16,6 +16,13 @@ package struct SnapshotBundle: Sendable {
         }
     }
 
+    package var caveats: [SnapshotCaveats] { parts.map(\.dump.caveats) }
+
+    /// Fetches the first bytes of the first part that has any.
+    package func requireStart() async throws {
+        try await parts.first { $0.dump.isArchive || $0.dump.top.size > 0 }?.dump.requireStart()
+    }
+
     package func write(as format: ArchiveFormat, _ take: SnapshotDump.Take) async throws {
         var archive = try FolderArchive(format, named: [])
         for (name, dump) in parts {

@@ -38,6 +38,9 @@ package struct SnapshotDump: Sendable {
 
     package var isArchive: Bool { top.kind == .directory }
 
+    /// Fetches the first bytes, so that a missing disk shows before a response has begun.
+    package func requireStart() async throws { _ = try await page(from: nil) }
+
     /// - Returns: how many entries were left out, which the format cannot represent.
     @discardableResult
     package func write(as format: ArchiveFormat = .tar, _ take: Take) async throws -> Int {

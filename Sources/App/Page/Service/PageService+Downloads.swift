@@ -1,8 +1,32 @@
 import QuloudArchive
 import QuloudCore
+import QuloudRuntime
 import QuloudServices
 
 extension PageService {
+    /// What is wrong with the snapshot. Throws if the download could not begin, which a browser would not explain.
+    func warnings(about download: Download) async throws -> [String] {
+        let bundle = try await SnapshotBundle(download.entries, of: OutageLimit(node: node, time: time))
+        try await bundle.requireStart()
+        let lines = bundle.caveats.flatMap(\.notes).map { $0.subject.isEmpty ? $0.text : "\($0.subject): \($0.text)" }
+        var seen = Set<String>()
+        return lines.filter { seen.insert($0).inserted }
+    }
+
+    /// A failure can only cut a response short, so the web UI's list of activities gets the reason.
+    private func body(
+        size: Int64?, _ write: @escaping @Sendable (SnapshotDump.Take) async throws -> Void
+    ) -> HTTPResponse.Body {
+        .stream(size: size) { [jobs = overlook.jobs] stream in
+            do {
+                try await write { try await stream.write($0) }
+            } catch {
+                if Failure(explaining: error) != .cancelled { _ = try? jobs.begin("Download") { _ in throw error } }
+                throw error
+            }
+        }
+    }
+
     /// A file as it was, or anything else as an archive, always to be saved and never to be shown: it may be a web page.
     func download(_ ticket: String, _ request: HTTPRequest) async throws -> HTTPResponse {
         guard let wanted = access.download(for: ticket), let first = wanted.entries.first else {
@@ -14,14 +38,14 @@ extension PageService {
             let bundle = try await SnapshotBundle(wanted.entries, of: node)
             return HTTPResponse(
                 type,
-                .stream(size: nil) { stream in try await bundle.write(as: format) { try await stream.write($0) } },
+                body(size: nil) { try await bundle.write(as: format, $0) },
                 headers: ["Content-Disposition": "attachment; filename=restored.\(format)"])
         }
         let dump = try await SnapshotDump(first, of: node)
         var response =
             dump.isArchive
             ? HTTPResponse(
-                type, .stream(size: nil) { stream in try await dump.write(as: format) { try await stream.write($0) } })
+                type, body(size: nil) { try await dump.write(as: format, $0) })
             : file(dump, for: request)
         let last = dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...]
         // Browsers ignore a name that is not UTF-8.
@@ -36,7 +60,7 @@ extension PageService {
         let isSame = request.headers["if-range"].map { $0 == tag } ?? true
         var response = HTTPResponse(
             "application/octet-stream",
-            .stream(size: size) { stream in try await dump.write { try await stream.write($0) } },
+            body(size: size) { try await dump.write($0) },
             headers: ["Accept-Ranges": "bytes", "ETag": tag])
         switch ByteRange(isSame ? request.headers["range"] : nil, size: size) {
         case .whole: break
@@ -46,9 +70,7 @@ extension PageService {
         case .part(let range):
             response.status = 206
             response.headers["Content-Range"] = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(size)"
-            response.body = .stream(size: Int64(range.count)) { stream in
-                try await dump.write(range, of: dump.top.path) { try await stream.write($0) }
-            }
+            response.body = body(size: Int64(range.count)) { try await dump.write(range, of: dump.top.path, $0) }
         }
         return response
     }

@@ -21,10 +21,11 @@ extension Route {
             return .json(try await call.service.versions(of: RawText(bytes: path)).map(EncodedEntry.init))
         },
         .post("download", bodyMax: selectionBodyMax) { call in
+            struct Link: Encodable { let address: String, warnings: [String] }
             let wanted = try call.body(Selection.self)
-            let ticket = call.service.access.ticket(
-                for: Download(entries: try wanted.looks(), format: wanted.format ?? .tar))
-            return .json(["address": "/download/\(ticket)"])
+            let download = Download(entries: try wanted.looks(), format: wanted.format ?? .tar)
+            let warnings = try await call.service.warnings(about: download)
+            return .json(Link(address: "/download/\(call.service.access.ticket(for: download))", warnings: warnings))
         },
         .post("restore", .key, bodyMax: selectionBodyMax, restore),
     ]
