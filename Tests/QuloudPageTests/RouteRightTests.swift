@@ -45,7 +45,8 @@ private final class Node: OperationRunner {
     }
 
     @Test(arguments: [
-        "settings", "sets/add", "sets/edit", "channels/add", "members/invite", "shares/create", "password", "phrase",
+        "settings", "sets/add", "sets/edit", "channels/add", "channels/edit", "members/invite", "shares/create",
+        "password", "phrase",
         "phrase/verify", "restores/start", "restores/preview", "shares/open", "stores/add", "dumps/connect",
         "sets/excludes", "undelete",
     ])

@@ -40,15 +40,35 @@ struct BrowserEdit {
                 throw Failure(.usage, "a channel named \(name) already exists", hint: "choose another name")
             }
             var toml = try BrowserKeys.toml(values, among: BrowserKeys.channel)
-            if secret != nil {
-                let key = try ConfigurationKey.find("secret_file", among: ConfigurationKey.notifyKeys)
-                toml.append((key, TOMLText.quote(secretFile(ofChannel: name))))
-            }
+            if secret != nil { toml.append(try secretSetting(ofChannel: name)) }
             edit.append(try section(name, toml, ConfigurationKey.notifyKeys))
+        case .editChannel(let name, let values, let secret):
+            let index = try index(of: name, among: before.notifies.map(\.title), "channel")
+            var toml = try BrowserKeys.toml(values, among: BrowserKeys.channel)
+            if secret != nil { toml.append(try secretSetting(ofChannel: name)) }
+            for (key, value) in toml { try edit.set(key, at: index, to: value) }
+            guard secret == nil else { return }
+            try requireSameReceiver(before.notifies[index], try edit.after(paths).notifies[index])
         case .removeChannel(let name):
             try edit.remove(
                 ConfigurationKey.notify, at: try index(of: name, among: before.notifies.map(\.title), "channel"))
         }
+    }
+
+    private func secretSetting(ofChannel name: String) throws(Failure) -> (key: ConfigurationKey, toml: String?) {
+        let key = try ConfigurationKey.find("secret_file", among: ConfigurationKey.notifyKeys)
+        return (key, TOMLText.quote(secretFile(ofChannel: name)))
+    }
+
+    /// A session must not be able to send a saved secret to a server of its choice, or over a line without TLS.
+    private func requireSameReceiver(_ old: Configuration.Notify, _ new: Configuration.Notify) throws(Failure) {
+        func receiver(_ channel: Configuration.Notify) -> [String] {
+            [channel.smtp, "\(channel.smtpTLS)", channel.webhook, channel.ntfy, channel.gotify, channel.ping]
+        }
+        guard !old.secretFile.isEmpty, receiver(old) != receiver(new) else { return }
+        throw Failure(
+            .usage, "the saved secret of \(old.title) is not sent to another address",
+            hint: "nothing was changed; enter the token or password again, or remove the channel and add a new one")
     }
 
     private func section(

@@ -123,9 +123,11 @@ final class PageAdministration: Administration {
         guard edit.revision == revision else { throw ConfigurationEdit.changedMeanwhile(file) }
         try editing.make(change, in: &edit)
         _ = try edit.after(paths)
-        if case .addChannel(let name, _, let secret?) = change {
+        switch change {
+        case .addChannel(let name, _, let secret?), .editChannel(let name, _, let secret?):
             let path = Array(editing.secretFile(ofChannel: name).utf8)
             try KeyFile.write(Array((secret + "\n").utf8), to: path, replacing: true)
+        default: break
         }
         try edit.save(paths)
         return edit

@@ -63,7 +63,7 @@ export async function applied() {
 
 /** @type {(route: string, change: Change, base: Settings) => Promise<void>} */
 export async function save(route, change, base) {
-  if (change.values && !Object.keys(change.values).length) return;
+  if (change.values && !Object.keys(change.values).length && !change.secret) return;
   await submit(route, change, base);
   await applied();
   toast("Saved");

@@ -50,6 +50,8 @@ package enum SettingsChange: Sendable, Equatable {
     case removeSet(String)
     /// `secret` is a token, which the node keeps in a file of its own.
     case addChannel(String, SettingValues, secret: String?)
+    /// Without a `secret`, the channel keeps the one that it has.
+    case editChannel(String, SettingValues, secret: String?)
     case removeChannel(String)
 }
 

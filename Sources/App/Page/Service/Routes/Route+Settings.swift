@@ -31,6 +31,9 @@ extension Route {
         .post("channels/add", .session) { call in
             try await apply(call) { .addChannel(try $0.named(), $0.values ?? [:], secret: $0.secret) }
         },
+        .post("channels/edit", .session) { call in
+            try await apply(call) { .editChannel(try $0.named(), $0.values ?? [:], secret: $0.secret) }
+        },
         .post("channels/remove", .session) { try await apply($0) { .removeChannel(try $0.named()) } },
         .post("channels/test", .session) { call in
             try await call.report(NotifyTestRequest(names: [try call.body(Edit.self).named()]))
