@@ -14,19 +14,40 @@ export function count(number, one, many = `${one}s`) {
 }
 
 // Making a formatter is slow, and a history has hundreds of dates.
-const DATE = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short" });
-const DAY = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
+let formats = formatsIn(undefined, 0);
 const RELATIVE = new Intl.RelativeTimeFormat("en");
+
+/** @type {(timeZone: string | undefined, shift: number, key?: string) => { date: Intl.DateTimeFormat, day: Intl.DateTimeFormat, shift: number, key?: string }} */
+function formatsIn(timeZone, shift, key) {
+  const date = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "short", timeZone });
+  return { date, day: new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeZone }), shift, key };
+}
+
+/**
+ * The node's messages and schedules use its zone, so all other times do too.
+ * A zone that has no name, or one that the browser does not know, is taken by its present offset.
+ * @type {(name: string | undefined, offsetMinutes: number) => void}
+ */
+export function useTimeZone(name, offsetMinutes) {
+  const key = `${name} ${offsetMinutes}`;
+  if (formats.key === key) return;
+  formats = formatsIn("UTC", offsetMinutes * 60_000, key);
+  try {
+    if (name) formats = formatsIn(name, 0, key);
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
+  }
+}
 
 /** @type {(time: number) => string} */
 export function date(time) {
   // A file may claim a time beyond what browsers can show.
-  return Math.abs(time) < 8e15 ? DATE.format(time) : "unknown";
+  return Math.abs(time) < 8e15 ? formats.date.format(time + formats.shift) : "unknown";
 }
 
 /** @type {(time: number) => string} */
 export function day(time) {
-  return DAY.format(time);
+  return formats.day.format(time + formats.shift);
 }
 
 /**

@@ -1,6 +1,7 @@
 // What is known of the node, and the parts of the page that follow it.
 import { get, problemOf, request } from "./api.js";
 import { fill, h, problemBox, quiet } from "./dom.js";
+import { useTimeZone } from "./format.js";
 
 /** @type {Overview} */
 export let overview;
@@ -20,6 +21,7 @@ export async function loadAccess() {
  */
 export async function loadOverview(isPatient = true) {
   overview = await (isPatient ? get("overview") : request("overview"));
+  useTimeZone(overview.timeZoneName, overview.utcOffsetMinutes);
   for (const [box, draw] of followers) {
     if (box.isConnected) draw();
     else if (box.dataset.wasShown) followers.delete(box);

@@ -72,7 +72,8 @@ interface Job {
   finishedAt?: number; hasProgress: boolean; isPartial: boolean; isCancelled: boolean;
 }
 interface Overview {
-  headline: string; tone: Tone; host: string; version: string; now: number; timeZone: string; status: Status; friends: Friend[];
+  headline: string; tone: Tone; host: string; version: string; now: number; timeZone: string; timeZoneName?: string; utcOffsetMinutes: number;
+  status: Status; friends: Friend[];
   work: { title: string; text: string; share?: number; operation?: RunningOperation }[]; jobs: Job[];
   databases: { path: string; takenAt: number; bytes: number; drilledAt?: number; problem?: string }[];
   logs: { name: string; events: number; waiting: number }[];

@@ -17,6 +17,9 @@ struct OverviewState: Encodable {
     let now: Int64
     /// The abbreviation of the time zone that schedules go by.
     let timeZone: String
+    /// Its name, such as "Europe/Berlin", if the machine gives one.
+    let timeZoneName = LocalTime.zoneName
+    let utcOffsetMinutes: Int
     let status: StatusReport
     let friends: [FriendOverview]
     var work: [WorkLine]
@@ -30,6 +33,7 @@ struct OverviewState: Encodable {
         (status, friends, databases, logs) = (report.status, report.friends, report.databases, report.logs)
         (headline, now, self.host, self.version) = (status.headline(time), time.now, host, version)
         timeZone = LocalTime.zone(at: time.now / 1000)
+        utcOffsetMinutes = LocalTime.offsetMinutes(at: time.now / 1000)
         work = (status.owner?.work ?? []).map(WorkLine.init)
         tone =
             switch status.findings.worst {
