@@ -34,15 +34,15 @@ export function show(title, ...content) {
 
 /**
  * Asks for input, and stays open until `submit` succeeds. Throws `Cancelled` if the user closes it.
- * @type {<Result>(title: string, fields: Child, label: string, submit: (answers: Answers) => Result | Promise<Result>) => Promise<Result>}
+ * @type {<Result>(title: string, fields: Child, label: string, submit: (answers: Answers) => Result | Promise<Result>, dismissal?: string) => Promise<Result>}
  */
-export function ask(title, fields, label, submit) {
+export function ask(title, fields, label, submit, dismissal = "Cancel") {
   return new Promise((resolve, reject) => {
     const closed = modal(title, (close) =>
       form(fields, label, async (answers) => {
         resolve(await submit(answers));
         close();
-      }, h("button", { type: "button", onclick: close }, "Cancel")));
+      }, h("button", { type: "button", onclick: close }, dismissal)));
     closed.then(() => reject(new Cancelled()));
   });
 }

@@ -46,7 +46,10 @@ function changesView(previews) {
   /** @type {[string, "added" | "replaced" | "kept" | "unchanged" | "refused"][]} */
   const kinds = [["Added", "added"], ["Replaced", "replaced"], ["Different, but kept", "kept"], ["Already there", "unchanged"], ["Left to root", "refused"]];
   const commands = previews.flatMap((one) => one.rootCommand ?? []);
+  const total = (/** @type {"added" | "replaced" | "kept"} */ key) => previews.reduce((sum, one) => sum + one[key].count, 0);
   return [
+    total("kept") > 0 && total("added") + total("replaced") === 0 &&
+      notice("attention", "No file would be restored, because you chose to keep the ones that are there. Go back and choose “Replace it”, or another folder."),
     h("ul.list", {}, kinds.map(([label, key]) => changeLine(label, previews.map((one) => one[key])))),
     spaceLines(previews),
     previews.flatMap((one) => one.warnings ?? []).map((warning) => notice("attention", `${warning}.`)),
@@ -65,9 +68,9 @@ async function started(said) {
 
 /**
  * Each selection is a snapshot with paths, or everything.
- * @type {(name: string, selections: object[], existing?: "keep" | "overwrite") => Promise<void>}
+ * @type {(name: string, selections: object[], existing?: "keep" | "overwrite", isFile?: boolean) => Promise<void>}
  */
-export async function restoreSelections(name, selections, existing = "keep") {
+export async function restoreSelections(name, selections, existing = "keep", isFile = false) {
   const settings = await loadSettings();
   const owner = !settings.helperFolders && settings.restoreUser;
   await ask(`Restore ${name}`, [
@@ -83,8 +86,10 @@ export async function restoreSelections(name, selections, existing = "keep") {
     /** @type {Changes[]} */
     const previews = await Promise.all(requests.map((request) => post("restores/preview", request)));
     await ask("What will change", changesView(previews), "Restore", async () => {
-      for (const request of requests) await act("restores/start", request);
-    });
+      // Replacing needs the password, which a file that is merely missing should not.
+      const isMissing = isFile && previews[0].added.count === 1;
+      for (const request of requests) await act("restores/start", { ...request, overwrite: request.overwrite && !isMissing });
+    }, "Back");
   });
   await started("the restore has started");
 }
