@@ -143,7 +143,8 @@ def friends_are_let_in(browser, address, code):
     browser.sees("If mira were lost.*photos: no files would be lost")
     browser.press("Close")
     check(True, "audit, pause, resume and the forecast do what they say")
-    for section in ("Backups", "Restore", "Members", "Sharing", "Settings", "Overview"):
+    check("Sharing" not in browser.text("nav.sections"), "an owner who shares nothing is not shown Sharing")
+    for section in ("Backups", "Restore", "Members", "Open Sharing", "Sharing", "Settings", "Overview"):
         browser.press(section)
         browser.waits()
         check(not browser.unnamed() and browser.ask("document.activeElement.tagName") == "H1",

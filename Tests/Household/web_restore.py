@@ -196,6 +196,26 @@ class Days:
         self.user.sees("Restore to /mnt/usb/restored Done ")
         expect(self._read("ada", f"/mnt/usb/restored{SHARE}/Rechnung") == "Rechnung\n", "the owner opens it there")
 
+    def a_chosen_version_replaces_the_file_and_has_the_nodes_time(self):
+        self.user.send("Emulation.setTimezoneOverride", timezoneId="Asia/Kathmandu")
+        self.user.send("Page.reload")
+        self._press("Restore", SHARE, "Versions of bob")
+        self.user.press("Restore…", number=1)
+        self.user.press("Continue")
+        self.user.sees("Replaced: 1 file")
+        self._press("Back", "Keep it", "Continue")
+        self.user.sees("No file would be restored")
+        self._press("Back", "Cancel", "Close")
+        minute = self.nas.namespaces.shell(f"date -r {SHARE}/bob +%M").strip()
+        self.user.sees(rf"bob\s+\d+.B\s+[^\n]*\d:{minute}\b")
+
+    def a_download_from_an_absent_disk_says_why_it_fails(self):
+        self.usb.unplug()
+        self._press("Select f10", "Download")
+        self.user.sees("That did not work.*usb")
+        self.user.press("Close")
+        self.usb.plug(self.nas, "/mnt/usb")
+
     def a_forgotten_snapshot_is_undeleted(self):
         self._press("Backups", "share")
         self.user.press("Forget", number=1)
@@ -266,7 +286,11 @@ class Days:
         self.user.type("Space for other members' backups", "300 MB")
         self.user.press("Start")
         self._finish_setup()
-        self._visit(self.nas, "Members", "Start a network", "Start", "Invite")
+        self._visit(self.nas, "Settings")
+        self.user.sees("More features")
+        network_words = re.findall("Members|Sharing|Erasure|Replicas|Drain|members", self.user.text())
+        expect(not network_words, f"an owner with one disk sees nothing about a network: {network_words}")
+        self._press("Back up with friends", "Start a network", "Start", "Invite")
         self.user.type("Name", "friend")
         self.user.press("Invite")
         invitation = self.user.sees(r"[\d.]+:4222 \d+-[a-z]+-[a-z]+")[0]
@@ -313,7 +337,7 @@ class Days:
         self._press(SHARE, "Select bob", "Share…", "Share")
         self.user.sees("The share is ready")
         code = self.user.text("dialog .copyable code")
-        self._visit(self.friend, "Sharing", "Open a share")
+        self._visit(self.friend, "Members", "Open Sharing", "Open a share")
         self.user.type("Share code", code)
         self.user.type("Folder on the node's machine", "/home/ada/from-nas")
         self.user.press("Open")

@@ -36,6 +36,9 @@ static const struct {
     {"dom.js", (text){
 #embed "../Page/Assets/dom.js" suffix(, 0)
     }},
+    {"features.js", (text){
+#embed "../Page/Assets/features.js" suffix(, 0)
+    }},
     {"findings.js", (text){
 #embed "../Page/Assets/findings.js" suffix(, 0)
     }},

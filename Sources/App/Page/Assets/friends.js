@@ -4,6 +4,7 @@ import { get, pause } from "./api.js";
 import { ageBar, dayStrip, legends, qrCode } from "./charts.js";
 import { act, ask, button, copyable, show, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, notice, prose, quiet, row, table } from "./dom.js";
+import { hasNetwork, isShown } from "./features.js";
 import { ago, bytes, date, destinationState, friendName } from "./format.js";
 import { choice, input, option, select } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
@@ -130,7 +131,7 @@ function friendCard(friend, isHost) {
 /** @type {() => Child} */
 function ownStorage() {
   const { holder } = overview.status;
-  if (!holder) return null;
+  if (!holder || !hasNetwork()) return null;
   const drain = async () => {
     const days = input("Days that they have", "days", { type: "number", min: 0, max: 366, value: 14, required: true });
     await showOutcome("Draining", await ask("Drain this machine?", [h("p", {}, "Other members are asked to move their data elsewhere. Nothing is deleted before they have."), days],
@@ -141,7 +142,7 @@ function ownStorage() {
     h("progress", { max: Math.max(1, holder.capacityBytes), value: holder.storedBytes, "aria-label": "Space used" }),
     quiet(`${bytes(holder.storedBytes)} of ${bytes(holder.capacityBytes)}; there is room for ${bytes(holder.freeBytes)} more.`),
     holder.leavesAt && notice("attention", `Other members were asked to move their data away by ${date(holder.leavesAt)}.`),
-  ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : button("Drain…", drain)));
+  ], access.isSignedIn && (holder.leavesAt ? button("Stop draining", () => start("drain", {}, "this machine stays")) : overview.friends.length > 0 && button("Drain…", drain)));
 }
 
 /** @type {(token: RepairToken) => string} */
@@ -229,7 +230,8 @@ export async function friendsView() {
   const isHost = Boolean(members && !members.isHere);
   const lead = members?.isHere ? "Only the machine that started the network can invite and remove members." : "The machines that store your backups, and whose backups you store.";
   return [
-    heading("Members", lead, access.isSignedIn && (isHost ? !members?.friends.length : overview.status.owner?.isAlone) && button("Join a friend", joinNetwork),
+    heading("Members", lead, access.isSignedIn && overview.friends.length > 0 && !isShown("sharing") && h("a.button", { href: address("sharing") }, "Open Sharing"),
+      access.isSignedIn && (isHost ? !members?.friends.length : overview.status.owner?.isAlone) && button("Join a friend", joinNetwork),
       access.isSignedIn && !members && overview.status.owner?.isAlone && button("Start a network", startNetwork, { class: "primary" }), isHost && button([icon("add"), "Invite"], () => invite(undefined, members?.proposedQuotaBytes), { class: "primary" })),
     members && invitations(members),
     live(() => [

@@ -5,6 +5,7 @@ import { backupsView, setView } from "./backups.js";
 import { compareView } from "./compare.js";
 import { button, toasts } from "./dialogs.js";
 import { address, card, fill, h, heading, problemBox, quiet, row } from "./dom.js";
+import { askFor, findSharing, isShown } from "./features.js";
 import { friendsView } from "./friends.js";
 import { helpButton } from "./help.js";
 import { icon, mark } from "./icons.js";
@@ -42,6 +43,11 @@ function showTone() {
   document.querySelector("link[rel=icon]")?.setAttribute("href", `icon-${overview.tone}.svg`);
 }
 
+/** @type {() => void} */
+function showSections() {
+  for (const link of document.querySelectorAll(".sections a")) link.toggleAttribute("hidden", !isShown(link.getAttribute("href")?.slice(2) ?? ""));
+}
+
 /**
  * `isNew` is a step of navigation, as opposed to fresh content for the same view.
  * @type {(isNew: boolean) => Promise<void>}
@@ -52,6 +58,8 @@ async function draw(isNew) {
   const [, wanted = "", query] = location.hash.match(/^#\/([^?]*)\??(.*)$/) ?? [];
   const name = VIEWS.has(wanted) ? wanted : "overview";
   const [section] = name.split("/");
+  askFor(section);
+  showSections();
   for (const link of document.querySelectorAll(".sections a")) link.ariaCurrent = link.getAttribute("href") === address(section) ? "page" : null;
   if (isNew) for (const dialog of document.querySelectorAll("dialog")) dialog.close();
   main.ariaBusy = "true";
@@ -86,7 +94,7 @@ function frame() {
     button("Skip to the content", () => main.querySelector("h1")?.focus(), { class: "skip" }),
     h("header.side", {}, mark(), h("nav.sections", { "aria-label": "Sections" }, links),
       h("div.who", {}, quiet(overview.host), helpButton(() => location.hash.slice(2).split("?")[0]), access.isSignedIn && button([icon("leave"), "Sign out"], signOut, { class: "link" }))),
-    h("div.content", {}, outage, main, h("footer.help", {}, `Times are in your browser's time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}. Schedules go by the node's, ${overview.timeZone}.`)));
+    h("div.content", {}, outage, main, h("footer.help", {}, `Times and schedules are in the node's time zone, ${overview.timeZoneName ?? overview.timeZone}.`)));
 }
 
 /** @type {() => Promise<Child>} */
@@ -111,6 +119,7 @@ async function begin() {
   const content = await firstPage().catch((error) => gate("Quloud is not ready", problemBox(problemOf(error)), row(button("Try again", begin))));
   fill(document.body, content, toasts);
   await draw(true);
+  if (main.isConnected) findSharing().then(showSections);
 }
 
 /**
@@ -123,6 +132,7 @@ async function poll() {
     try {
       await loadOverview(false);
       showTone();
+      showSections();
       fill(outage);
       // A restart ends the sessions that began with a link.
       if (failures) await checkSession();

@@ -9,7 +9,7 @@ import { select } from "./forms.js";
 import { emptyState, icon } from "./icons.js";
 import { restoreEverythingButton, restoresCard } from "./restoring.js";
 import { download, restore, share } from "./selection.js";
-import { later, live } from "./state.js";
+import { later, live, overview } from "./state.js";
 
 /** @type {(entry: { encodedPath: string }, snapshots: Snapshot[]) => Promise<Child>} */
 async function versions({ encodedPath }, snapshots) {
@@ -33,7 +33,7 @@ function selectable(items, snapshots, nameOf) {
   const [all, boxes] = [checkBox("Select all"), items.map(({ entry }) => checkBox(`Select ${nameOf(entry)}`))];
   const chosen = () => items.filter((_, index) => boxes[index].checked);
   const total = h("span.quiet", { role: "status" });
-  const buttons = [button("Restore…", () => restore(chosen()), { class: "primary" }), button("Download", () => download(chosen())), button("Share…", () => share(chosen()))];
+  const buttons = [button("Restore…", () => restore(chosen()), { class: "primary" }), button("Download", () => download(chosen())), ...(overview.friends.length ? [button("Share…", () => share(chosen()))] : [])];
   const update = () => {
     const { length } = chosen();
     [all.checked, all.indeterminate] = [length === items.length, length > 0 && length < items.length];
@@ -172,5 +172,5 @@ export async function restoreView(query) {
       h("header", {}, breadcrumbs(snapshot, path ?? ""), snapshots.length > 1 && h("a", { href: address("restore/compare", { to: snapshot.id }) }, "Compare with another snapshot")),
       later(() => folder(snapshot, query, snapshots)));
   }
-  return [heading("Restore", null, restoreEverythingButton(), searchField(pattern ?? "", query.has("inside"))), live(() => workCard((title) => /^(Restor|Indexing)/.test(title))), content, restoresCard()];
+  return [heading("Restore", null, restoreEverythingButton(), searchField(pattern ?? "", query.has("inside"))), live(() => workCard((title) => /^(Restor|Indexing|Download)/.test(title))), content, restoresCard()];
 }

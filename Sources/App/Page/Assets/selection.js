@@ -1,7 +1,8 @@
 // What can be done with files that were selected in a snapshot.
 import { pause, post } from "./api.js";
 import { act, ask, copyable, show } from "./dialogs.js";
-import { h, notice, quiet } from "./dom.js";
+import { h, notice, prose, quiet } from "./dom.js";
+import { askFor } from "./features.js";
 import { count, entryName } from "./format.js";
 import { choice, input, option, textArea } from "./forms.js";
 import { restoreSelections } from "./restoring.js";
@@ -27,8 +28,9 @@ export async function download(items) {
   const isFile = items.length === 1 && ["file", "hardLink"].includes(items[0].entry.kind);
   const format = isFile ? undefined : await ask(`Download ${nameOf(items)}`, choice("Archive", "format", formats), "Download", (answers) => answers.text("format"));
   for (const selection of bySnapshot(items)) {
-    /** @type {{ address: string }} */
-    const { address } = await post("download", { ...selection, format });
+    /** @type {{ address: string, warnings: string[] }} */
+    const { address, warnings } = await post("download", { ...selection, format });
+    if (warnings.length) await ask("This snapshot has faults", warnings.map((warning) => notice("attention", prose(warning))), "Download anyway", () => true);
     h("a", { href: `.${address}`, download: "" }).click();
     await pause(200);
   }
@@ -36,7 +38,9 @@ export async function download(items) {
 
 /** @type {(items: Item[]) => Promise<void>} */
 export function restore(items) {
-  return restoreSelections(nameOf(items), bySnapshot(items));
+  // Someone who picks one file wants that version of it. Among many, newer work is easily overlooked.
+  const isFile = items.length === 1 && items[0].entry.kind !== "directory";
+  return restoreSelections(nameOf(items), bySnapshot(items), isFile ? "overwrite" : "keep", isFile);
 }
 
 /** @type {(items: Item[]) => Promise<void>} */
@@ -50,6 +54,7 @@ export async function share(items) {
     option("Make a separate copy", "reseal", {}, "Uses more space, but nothing can be read after you end the share."),
   ], "Share", (answers) =>
     act("shares/create", { ...selection, recipient: answers.text("recipient"), card: answers.text("card") || undefined, reseal: answers.has("reseal") }));
+  askFor("sharing");
   await show("The share is ready", copyable(report.sealed ?? report.words?.join(" ") ?? ""),
     notice("attention", report.sealed ? `Compare the card's words by phone: ${report.cardWords?.join(" ")}.` : "Anyone in your network who has these words can read the files."),
     quiet("The code is shown only once. The recipient opens it under Sharing, where you can also end the share."));

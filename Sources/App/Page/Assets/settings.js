@@ -4,6 +4,7 @@ import { channelsCard } from "./channels.js";
 import { ask, button, show } from "./dialogs.js";
 import { addStoreButtons, moveFriendsData } from "./disks.js";
 import { card, h, heading, notice, prose, quiet, settingRow, table } from "./dom.js";
+import { hasNetwork, moreFeaturesCard } from "./features.js";
 import { friendName, lines } from "./format.js";
 import { input, option, textArea } from "./forms.js";
 import { changePassword } from "./login.js";
@@ -36,6 +37,17 @@ const GROUPS = {
     { key: "page.hosts", label: "Other names of the web UI", help: "One per line, such as the name of a reverse proxy. Without its name, you cannot open the web UI there.", none: "none", kind: "list" },
   ],
 };
+
+/** These mean nothing without other members. */
+const NETWORK_KEYS = /^(holder|owner|node|broker|links)\./;
+
+/** @type {(settings: Settings) => Child} */
+function groups(settings) {
+  return Object.entries(GROUPS).map(([title, group]) => {
+    const shown = group.filter(({ key }) => hasNetwork() || !NETWORK_KEYS.test(key));
+    return shown.length > 0 && card(title, h("ul.list", {}, shown.map((setting) => settingLine(setting, settings))));
+  });
+}
 
 /** @type {(setting: Setting) => Promise<void>} */
 async function change({ key, label, help, none, kind }) {
@@ -96,13 +108,14 @@ export async function settingsView() {
     channelsCard(settings.channels),
     card("Disks and buckets", h("ul.list", {},
       overview.status.owner?.stores?.map((store) => settingRow(`Your store ${store.name}`, store.place)),
-      settings.friendsFolder && overview.status.holder && settingRow("Other members' data", afterJobs(async () => (await loadSettings()).friendsFolder), button("Move", moveFriendsData, { "aria-label": "Move other members' data" }))),
+      hasNetwork() && settings.friendsFolder && overview.status.holder && settingRow("Other members' data", afterJobs(async () => (await loadSettings()).friendsFolder), button("Move", moveFriendsData, { "aria-label": "Move other members' data" }))),
     overview.status.owner && addStoreButtons()),
-    Object.entries(GROUPS).map(([title, group]) => card(title, h("ul.list", {}, group.map((setting) => settingLine(setting, settings))))),
+    groups(settings),
     card("Security", h("ul.list", {},
       settingRow("Password", access.hasPassword ? "set" : "none", button(access.hasPassword ? "Change the password" : "Set a password", changePassword)),
       overview.status.owner && settingRow("Recovery phrase", "24 words", button("Show the phrase", showPhrase)),
       lanLine(settings))),
+    moreFeaturesCard(),
     card("Versions", versions()),
   ];
 }

@@ -2,7 +2,7 @@
 import { workCard } from "./activity.js";
 import { get, problemOf } from "./api.js";
 import { act, ask, button, copyable, show, showOutcome } from "./dialogs.js";
-import { address, card, fill, h, heading, notice, problemBox, prose, quiet, row, table } from "./dom.js";
+import { address, card, fill, h, heading, more, notice, problemBox, prose, quiet, row, table } from "./dom.js";
 import { findingLine, vetoButton } from "./findings.js";
 import { bytes, count, date, day, relative } from "./format.js";
 import { group, input, option, textArea } from "./forms.js";
@@ -88,10 +88,8 @@ function keyRequests() {
     readyAt && `They can get it ${readyAt > overview.now ? relative(readyAt, overview.now) : "now"}.`, vetoButton(id)))));
 }
 
-/** @type {(collect: boolean) => Promise<Child>} */
-async function jobs(collect) {
-  /** @type {AttestedJobs} */
-  const report = await get("attested-jobs", { collect: String(collect) });
+/** @type {(report: AttestedJobs) => Child} */
+function jobList(report) {
   return [
     report.silent.length > 0 && notice("attention", `The list may be incomplete: ${report.silent.join(", ")} did not answer.`),
     report.jobs.length
@@ -113,6 +111,18 @@ async function verifyProof() {
   await show("Job proof", problem ? problemBox(problem) : notice("good", "The proof is valid."), h("pre", {}, text));
 }
 
+/**
+ * Jobs need trustees, so without any only a stranger's proof is of interest.
+ * @type {() => Promise<Child>}
+ */
+async function jobsCard() {
+  /** @type {[Vault[], AttestedJobs]} */
+  const [all, report] = await Promise.all([get("vaults"), get("attested-jobs", { collect: "false" })]);
+  const verify = button("Verify a proof", verifyProof);
+  if (!report.jobs.length && !all.some((vault) => vault.needed > 0)) return more("Attested jobs", row(verify));
+  return card("Attested jobs", jobList(report), button("Ask the trustees", () => show("Attested jobs", later(async () => jobList(await get("attested-jobs", { collect: "true" }))))), verify);
+}
+
 /** @type {() => Promise<void>} */
 async function showCard() {
   /** @type {{ card: string, words: string[] }} */
@@ -132,6 +142,6 @@ export function sharingView() {
     card("Shares", later(shares), button("Open a share", openShare), h("a.button", { href: address("restore") }, "Share files")),
     card("Vaults", later(vaults), button("New vault", create)),
     roomsCard(),
-    card("Attested jobs", later(() => jobs(false)), button("Ask the trustees", () => show("Attested jobs", later(() => jobs(true)))), button("Verify a proof", verifyProof)),
+    later(jobsCard),
   ];
 }
