@@ -18,6 +18,7 @@ extension Configuration {
         package var samplePercent = 5
         package var isReadOnly = false
         package var asOf = 0
+        package var replaces = ""
 
         package init() {}
     }
@@ -47,6 +48,7 @@ extension Configuration.Store {
         var store = OwnStore(name, id: id, at: site)
         store.role = isReadOnly ? nil : counts ? .counted : .extra
         (store.isOffSite, store.awayMax, store.samplePercent) = (isOffSite, awayMax, samplePercent)
+        store.replaces = replaces.isEmpty ? nil : replaces
         return store
     }
 

@@ -56,6 +56,10 @@ extension ConfigurationKey {
         .number(
             store, "as_of", \.store.asOf, in: 0...1 << 36,
             "Reads a versioned bucket as it was at this Unix time. `quloud recover --as-of` sets it."),
+        .text(
+            store, "replaces", \.store.replaces,
+            "The store that the node removes once this one has all of its data. `quloud stores replace` sets it."
+        ) { $0.isEmpty || OwnStore.isName($0) ? nil : "is not the name of a store" },
     ]
 
     /// What the example file shows instead of the defaults.

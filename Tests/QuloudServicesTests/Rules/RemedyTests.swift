@@ -288,7 +288,8 @@ import Testing
         .keyUnobtainable, .keyReleased, .grantFull, .leasesEnding, .settingsUnsaved, .configurationChanged,
         .logsStuck, .ownerMissing, .versionIncompatible, .portUnmapped, .workerRevoked, .keysOld, .repairTokenEnds,
         .revocationOpen, .delegateBehind, .delegateLimited, .delegateStuck, .componentFailed, .stateDamaged,
-        .restartNeeded, .ownStoreDamaged, .auditFailed, .chunksUnchecked, .settingsWithheld,
+        .restartNeeded, .ownStoreDamaged, .auditFailed, .chunksUnchecked, .settingsWithheld, .ownStoreFilling,
+        .ownStoreReplacing,
     ]
 
     @Test func everyFindingHasARow() {

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudServices
 
 extension StoreStatus {
@@ -14,8 +15,10 @@ extension StoreStatus {
             let text =
                 state == .failed
                 ? "store \(name) cannot be used\(since): \(SafeText.line(problem))" : SafeText.line(problem)
-            add(isReadOnly ? .note : .attention, isFull ? .ownStoreFull : .ownStoreFailed, text, hint ?? "")
+            let isExcused = isReadOnly || isFull && replacedBy != nil
+            add(isExcused ? .note : .attention, isFull ? .ownStoreFull : .ownStoreFailed, text, hint ?? "")
         }
+        if let replacement = replacementFinding { findings.append(replacement) }
         guard !isReadOnly else { return findings }
         let never = isUnseen ? "this machine has not seen it yet" : "has never had a complete replica"
         let since = currentAt.map { "was last up to date \(time.ago($0))" } ?? never
@@ -37,6 +40,7 @@ extension StoreStatus {
                 "if another disk has that data, plug both in at the same time; a store that was full may lack only "
                     + "unneeded data, until that is pruned everywhere")
         }
+        if let filling = fillingFinding(time) { findings.append(filling) }
         if let damage = damageFinding(time) { findings.append(damage) }
         if needsOldPhrase {
             add(
@@ -62,6 +66,33 @@ extension StoreStatus {
             bucket?.rulesFinding(of: self.name), bucket?.lockFinding(of: self.name, failures.of(.locks), time),
         ]
         return findings + ofBucket.compactMap(\.self)
+    }
+
+    private func fillingFinding(_ time: TimeText) -> Finding? {
+        guard let space, problem == nil, replacedBy == nil else { return nil }
+        let isSoon = space.fullAt.map { Duration.milliseconds($0 - time.now) <= SpaceRule.warning } ?? false
+        guard isSoon || SpaceRule.isAlmostFull(free: space.roomBytes, stored: space.ownBytes) else { return nil }
+        let left = "it has room for \(Wording.bytes(space.roomBytes)) more"
+        let state =
+            isSoon
+            ? "\(space.prospect(time)): \(left), and grows by \(Wording.bytes(space.growthBytes ?? 0)) a day"
+            : "is almost full: \(left)"
+        return Finding(
+            isSoon ? .attention : .note, .ownStoreFilling, of: name, "store \(SafeText.line(name)) \(state)",
+            hint: SpaceShortage.roomHint(for: name))
+    }
+
+    private var replacementFinding: Finding? {
+        guard let replacedBy else { return nil }
+        let (old, new) = (SafeText.line(name), SafeText.line(replacedBy))
+        guard let replacementProblem else {
+            return Finding(
+                .note, .ownStoreReplacing, of: name,
+                "store \(old) is being replaced by \(new), and is removed once that has all of its data",
+                hint: "keep both connected, and the node running")
+        }
+        return Finding(
+            .attention, .ownStoreReplacing, of: name, SafeText.line(replacementProblem), hint: replacementHint ?? "")
     }
 
     func isOverdue(_ time: TimeText) -> Bool { time.now > dueAt }

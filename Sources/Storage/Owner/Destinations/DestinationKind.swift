@@ -64,10 +64,10 @@ package enum DestinationKind: String, CaseIterable, Sendable {
 
 extension OwnStore {
     var kind: DestinationKind {
-switch site.kind {
-case .disk: .disk
-case .bucket: .bucket
-case .remote: .remote
-}
-}
+        switch site.kind {
+        case .disk: .disk
+        case .bucket: .bucket
+        case .remote: .remote
+        }
+    }
 }

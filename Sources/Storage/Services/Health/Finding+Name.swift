@@ -96,6 +96,8 @@ extension Finding {
         case ownStoreBehind = "own_store_behind"
         case ownStoreFailed = "own_store_failed"
         case ownStoreFull = "own_store_full"
+        case ownStoreFilling = "own_store_filling"
+        case ownStoreReplacing = "own_store_replacing"
         case ownStoreDamaged = "own_store_damaged"
         case ownStoreOldPhrase = "own_store_old_phrase"
         case ownStoreSameDisk = "own_store_same_disk"
@@ -219,6 +221,8 @@ extension Finding.Name {
         case .ownStoreBehind: ("stores", "An own store lacks some data, or the newest catalog head.")
         case .ownStoreFailed: ("stores", "An own store cannot be opened or written to, or a check of it fails.")
         case .ownStoreFull: ("stores", "An own store has no space left.")
+        case .ownStoreFilling: ("stores", "An own disk is almost full, or will be full within 30 days.")
+        case .ownStoreReplacing: ("stores", "An own store is being replaced by another, or that is held up.")
         case .ownStoreOldPhrase:
             ("stores", "An own store has not been attached since the recovery phrase was replaced.")
         case .ownStoreDamaged:

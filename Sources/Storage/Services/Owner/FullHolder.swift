@@ -34,7 +34,7 @@ extension OwnerService {
             let saved = stored.first { $0.node.id == node }
             let (free, isFull) = (record.freeBytes ?? 0, record.writability.value == .full)
             guard saved?.profile?.store.condition ?? .working == .working else { continue }
-            guard isFull || free < (saved?.sealedBytes ?? 0) / 9 else { continue }
+            guard isFull || SpaceRule.isAlmostFull(free: free, stored: saved?.sealedBytes ?? 0) else { continue }
             let others = holders.count { $0.key != node && $0.value.writability.value != .full }
             let shortage = try await context.shortage(at: node, limit: saved?.profile?.store.limit)
             full.append(

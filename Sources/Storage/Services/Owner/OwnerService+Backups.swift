@@ -21,7 +21,9 @@ extension OwnerService {
         task.isRereadable = source == nil
         let retried = try await RetriedWork(task, of: tree, in: context)
         do {
-            let result = try await makingSpace(for: retried, isRepeatable: task.isRereadable, observer) {
+            let result = try await makingSpace(
+                for: retried, isRepeatable: task.isRereadable, appliesPolicies: true, observer
+            ) {
                 try await takingTurns(.backup, for: task.series, named: task.notes.set, observer) {
                     [task] observer, turn in
                     // A source may have answered while this backup waited for its turn.
@@ -33,6 +35,7 @@ extension OwnerService {
             }
             try await context.stores.examineSources.value(result.snapshot)
             try await relieveFullStores(observer)
+            try await noteGrowth(of: context.stores.writable)
             return result
         } catch is BackupStopped {
             // It ends with all other work, so that it does not count as a failure.

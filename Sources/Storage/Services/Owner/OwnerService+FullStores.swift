@@ -11,20 +11,43 @@ extension OwnerService {
     }
 
     /// Must not be called during other work of this service, because freeing space waits for its turn.
-    /// - Parameter isRepeatable: false for work that can only be done once. The space is then freed for the next.
+    /// - Parameters:
+    ///   - isRepeatable: false for work that can only be done once. The space is then freed for the next.
+    ///   - appliesPolicies: first forgets what the sets' policies do not keep, which otherwise waits for a backup.
     func makingSpace<Value>(
-        for retried: RetriedWork? = nil, isRepeatable: Bool = true, _ observer: @escaping Observer,
+        for retried: RetriedWork? = nil, isRepeatable: Bool = true, appliesPolicies: Bool = false,
+        _ observer: @escaping Observer,
         _ work: () async throws -> Value
     ) async throws -> Value {
         do {
             return try await work()
         } catch  where error is any PeerError || error is FabricError {
             // With several destinations, the error is that of the last one to fail.
-            guard try await freeSpace(in: fullStores, for: retried, observer), isRepeatable else {
+            let full = fullStores
+            let hasForgotten = appliesPolicies && !full.isEmpty ? try await applyPolicies(observer) : false
+            guard try await freeSpace(in: full, for: retried, observer) || hasForgotten, isRepeatable else {
                 throw (error as? DestinationsFull)?.updated(in: context) ?? error
             }
             return try await work()
         }
+    }
+
+    /// Returns whether any snapshot was forgotten. As after a backup, older snapshots go only if the newest can take
+    /// their place. A failure is reported, and does not hide that the store is full.
+    private func applyPolicies(_ observer: @escaping Observer) async throws -> Bool {
+        var hasForgotten = false
+        do {
+            for set in sets.all where !set.keep.isEmpty {
+                guard try await !forgetByRule(of: set, isDry: true, observer: observer).gone.isEmpty else { continue }
+                let newest = try await recoverability().backups.filter { $0.kind == .set && $0.name == set.name }
+                guard !newest.isEmpty, newest.allSatisfy(\.isProtected) else { continue }
+                if try await !forgetByRule(of: set, observer: observer).gone.isEmpty { hasForgotten = true }
+            }
+        } catch {
+            try Task.checkCancellation()
+            observer(.note(Note(.ownStoreFailed, "cannot apply the retention policies: \(explain(error).message)")))
+        }
+        return hasForgotten
     }
 
     /// After work that went on without a full store: frees space in it, and gives it what it has missed.
@@ -115,7 +138,7 @@ extension OwnerService {
         let freed = try await emptyTrash(of: store)
         if isHeadDue { try await filling.giveHistory(to: store) }
         guard freed > 0 else { return false }
-        let text = "it was full, so \(Wording.bytes(freed)) that no snapshot needs were deleted from it"
+        let text = "deleted \(Wording.bytes(freed)) that no snapshot needs, to make room"
         observer(.note(Note(.copiesReleased, subject: "store \(store.store.name)", text)))
         return true
     }

@@ -37,7 +37,9 @@ actor StoreChores {
                 try await attempt(chore, on: store, owner, observer)
             }
             let isStillThere = context.stores[store.id]?.attached === store.attached
-            if isDue, isStillThere { try await context.note(about: store.id) { $0.tendedAt = now } }
+            guard isDue, isStillThere else { continue }
+            try await context.note(about: store.id) { $0.tendedAt = now }
+            try await owner.noteGrowth(of: [store])
         }
     }
 

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import Synchronization
 
 /// The sets of this node, and what is known of their backups since it runs.
@@ -13,6 +14,10 @@ package final class BackupSets: Sendable {
         var finishedAt: Timestamp?
         /// Its last backup failed, or was paused or cancelled.
         var isBrokenOff = false
+        /// Its last backup failed for lack of space.
+        var lacksSpace = false
+        /// There may be space for it now.
+        var isRetryDue = false
         var run: Run?
     }
 
@@ -54,7 +59,21 @@ package final class BackupSets: Sendable {
     /// A backup that is running follows a change of its set's rate limit and retention policy.
     package var all: [BackupSet] {
         get { configured.value }
-        set { configured.set(newValue) }
+        set {
+            let hasNewPolicy = newValue.contains { current($0)?.keep ?? $0.keep != $0.keep }
+            configured.set(newValue)
+            if hasNewPolicy { retryForSpace() }
+        }
+    }
+
+    /// Has the scheduler start at once the backups that failed for lack of space. Returns the names of their sets.
+    @discardableResult
+    func retryForSpace() -> [String] {
+        records.withLock { records in
+            let names = records.filter(\.value.lacksSpace).keys.sorted()
+            for name in names { records[name]?.isRetryDue = true }
+            return names
+        }
     }
 
     /// The set as it is configured now; nil if it has been removed.
@@ -101,7 +120,10 @@ package final class BackupSets: Sendable {
                 hint: "wait for it to finish; `quloud status` shows its progress")
         }
         let start = time.uptime
-        records.withLock { $0[set.name]?.run = Run(startedAt: start, advancedAt: start) }
+        records.withLock { records in
+            records[set.name]?.run = Run(startedAt: start, advancedAt: start)
+            records[set.name]?.isRetryDue = false
+        }
         do {
             let value = try await work()
             let moment = time.now
@@ -114,6 +136,7 @@ package final class BackupSets: Sendable {
                 (record.isRunning, record.isBrokenOff, record.run) = (false, true, nil)
                 if !Task.isCancelled, !(error is CancellationError) {
                     record.failures += 1
+                    record.lacksSpace = error is DestinationsFull
                     record.lastFailure = moment
                     record.problem = explain(error).message
                 }
@@ -149,8 +172,9 @@ package final class BackupSets: Sendable {
     /// When it is backed up next; `nil` for a set without a schedule.
     /// - Parameter snapshots: all, in order of their numbers.
     package func next(_ set: BackupSet, among snapshots: [Snapshot], now: Timestamp) -> Timestamp? {
-        guard let schedule = set.schedule else { return nil }
         let record = records.withLock { $0[set.name] } ?? Record()
+        if record.isRetryDue, !set.isSuspended { return now.advanced(by: .zero - DueRule.missed) }
+        guard let schedule = set.schedule else { return nil }
         let made = snapshots.last { $0.notes.set == set.name }?.createdAt
         // If even a new snapshot is dated in the future, the set must not be backed up without end.
         let finished = made?.ifPast(at: now) == nil && made != nil ? record.finishedAt : nil

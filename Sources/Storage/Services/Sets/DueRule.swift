@@ -11,7 +11,7 @@ package struct DueRule: Sendable, Equatable {
     package static let firstRetry: Duration = .seconds(300)
     package static let longestRetry: Duration = .seconds(3600)
     /// More than the scheduler's random delay, which would put off for ever a backup that is always due just now.
-    private static let missed: Duration = .seconds(300)
+    static let missed: Duration = .seconds(300)
 
     package func next(_ schedule: Schedule, now: Timestamp) -> Timestamp {
         let due = due(schedule, now: now)

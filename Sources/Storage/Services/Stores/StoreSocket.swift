@@ -160,6 +160,7 @@ actor StoreSocket {
         let isInUse = opener.isDaemon && !medium.rest()
         let room = try await medium.room()
         context.stores.change(id) { ($0.freeBytes, $0.isInUse) = (room?.freeBytes, isInUse) }
+        if site.isDisk, let room { await open?.note(room, in: context) }
         // The kernel answers a look from its cache, even while another call is blocked.
         if site.isDisk, let delay = medium.delay.value { return apply(.busy(Failure(ofStore: delay))) }
         apply(.passedCheck(isChallenge: false))

@@ -89,6 +89,20 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var isAhead: Bool?
     /// The node has no snapshot that the store could have; nil otherwise.
     package var hasNoSnapshot: Bool?
+    /// How full its disk was when it was last looked at; nil for other kinds, and before the first look.
+    package var space: StoreSpace?
+    /// How long it may go without catching up.
+    package var awayMaxSeconds: Double?
+    /// It is configured as off site, which a disk is only while it is unplugged; nil otherwise.
+    package var isMarkedOffSite: Bool?
+    /// The store whose place it is taking; nil if there is none.
+    package var replaces: String?
+    /// The store that is taking its place; nil if there is none.
+    package var replacedBy: String?
+    /// Why that replacement could not be finished at the last attempt; nil if nothing is known to hold it up.
+    package var replacementProblem: String?
+    /// What to do about that.
+    package var replacementHint: String?
 
     package var kind: StoreKind { StoreKind(place: place) }
     package var isAway: Bool { state == .unplugged || state == .ejected }
@@ -119,6 +133,9 @@ extension StoreStatus {
             sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn(at: now))
         if let emptiedAt = record.emptiedAt { destination?.since = emptiedAt.milliseconds }
         if !record.failures.isEmpty { failing = record.failures }
+        space = record.space.map { StoreSpace($0, reserve: OwnStore.reserve(sharesDisk: record.sharesDisk)) }
+        (awayMaxSeconds, replaces) = (store.awayMax.inSeconds, store.replaces)
+        if store.isOffSite { isMarkedOffSite = true }
         (label, uuid) = (record.volume.label, record.volume.uuid)
         // The table learns it only from a refused write, which a process that has just started has not tried yet.
         if status.state == .ready, !isCurrent, lackingChunks > 0, let full = known.reserveFailure {

@@ -14,7 +14,7 @@ package struct DestinationCase: Sendable {
             case .stranger: [.stranger]
             case .disk: [.disk]
             case .bucket: [.bucket]
-case .remote: [.remote]
+            case .remote: [.remote]
             }
         }
 

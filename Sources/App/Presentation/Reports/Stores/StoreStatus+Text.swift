@@ -13,7 +13,11 @@ extension [StoreStatus] {
         }
         var facts = Facts()
         let lines = flatMap { store in
-            [store.bucketChecks(time), store.recordText].compactMap(\.self).map { (name: store.name, text: $0) }
+            let forecast = store.isReadOnly || store.isFull ? nil : store.space?.forecast(time)
+            let gauge = store.space?.gauge(time, isAway: store.state != .attached)
+            return [gauge, forecast, store.bucketChecks(time), store.recordText].compactMap(\.self).map {
+                (name: store.name, text: $0)
+            }
         }
         for line in lines { facts.add(SafeText.line(line.name), line.text) }
         return table.text + (lines.isEmpty ? "" : "\n" + facts.text)

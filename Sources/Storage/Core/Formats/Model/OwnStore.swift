@@ -55,6 +55,8 @@ package struct OwnStore: Sendable, Equatable {
     package var awayMax: Duration = .seconds(7 * 86_400)
     /// How much of a bucket its checks may download in a month, in percent.
     package var samplePercent = 5
+    /// The name of the store that is removed once this one has all that it has.
+    package var replaces: String?
 
     package init(_ name: String, id: NodeID, at site: StoreSite) {
         self.name = name

@@ -19,8 +19,10 @@ package struct SpaceShortage: Sendable, Equatable {
     package var isExport = false
     /// The largest partial snapshot, which nothing forgets by itself while its backup fails.
     package var partial: SnapshotID?
-    /// The name of an own store that would have no whole snapshot without its pruned data.
-    package var keepingOldSnapshots: String?
+    /// The name of an own store.
+    package var store = ""
+    /// An own store would have no whole snapshot without its pruned data.
+    package var keepsOldSnapshots = false
 
     package init(_ kind: DestinationKind, limit: SpaceLimit?) { (self.kind, self.limit) = (kind, limit) }
 
@@ -52,7 +54,7 @@ package struct SpaceShortage: Sendable, Equatable {
             "a stranger cannot be asked for more; add an own store, or back up less; pruned data counts until its "
                 + "deletion lock ends"
         case .member: "ask its administrator to \(request); or add a holder; or \(freeingAtMember)"
-        case .disk: "free some space on the disk, or add a larger one, or \(forgetting)"
+        case .disk: "free some space on the disk, or \(forgetting)"
         case .bucket: "raise the cap at the provider, or \(forgetting)\(delay)"
         case .remote: "free some space on the server or raise its quota, or \(forgetting)"
         }
@@ -77,13 +79,15 @@ package struct SpaceShortage: Sendable, Equatable {
     }
 
     private var forgetting: String {
-        if let name = keepingOldSnapshots {
-            return "delete its old snapshots with `quloud prune --make-room \(Wording.argument(name))` (it keeps "
+        if keepsOldSnapshots {
+            return "delete its old snapshots with `quloud prune --make-room \(Wording.argument(store))` (it keeps "
                 + "them because it has no newer one in full, and it will have none until that fits)"
         }
-        let first = partial.map { ", such as the partial snapshot \($0.short)" } ?? ""
-        return "back up less, or forget snapshots\(first) (under Backups in the web UI, or with `quloud snapshots` and "
-            + "`quloud forget ID`); the next backup frees their space"
+        return Self.roomHint(for: store) + (partial.map { ", such as the partial snapshot \($0.short)" } ?? "")
+    }
+
+    package static func roomHint(for store: String) -> String {
+        "run `quloud stores room \(Wording.argument(store))` to see what would make room"
     }
 
     private var delay: String {
@@ -134,7 +138,7 @@ extension KnownStore {
         shortage.sharesDisk = record.sharesDisk
         shortage.lock = .seconds(store.site.lockSeconds)
         shortage.keepsVersions = record.traits.isVersioned
-        shortage.keepingOldSnapshots = record.keepsOldSnapshots ? store.name : nil
+        (shortage.store, shortage.keepsOldSnapshots) = (store.name, record.keepsOldSnapshots)
         return shortage
     }
 }
@@ -188,7 +192,7 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
     package func updated(in context: OwnerContext) -> DestinationsFull {
         var full = self
         for known in context.stores.all {
-            full.shortages[known.id]?.keepingOldSnapshots = known.record.keepsOldSnapshots ? known.store.name : nil
+            full.shortages[known.id]?.keepsOldSnapshots = known.record.keepsOldSnapshots
         }
         return full
     }

@@ -11,13 +11,13 @@ package struct RecoverySource: Sendable, Equatable {
 
         package var isStore: Bool { self == .disk || self == .bucket || self == .remote }
 
-init(_ store: StoreKind) {
-switch store {
-case .disk: self = .disk
-case .bucket: self = .bucket
-case .remote: self = .remote
-}
-}
+        init(_ store: StoreKind) {
+            switch store {
+            case .disk: self = .disk
+            case .bucket: self = .bucket
+            case .remote: self = .remote
+            }
+        }
     }
 
     package let id: NodeID

@@ -37,6 +37,8 @@ package struct StoreRecord: Observation, Equatable {
     package var fileSystem: String?
     /// How people can recognise that file system.
     package var volume = DiskVolume()
+    /// Of a disk; nil until it has been looked at.
+    package var space: DiskSpace?
     /// When its place was first found without it. Only finding the store again ends that.
     package var emptiedAt: Timestamp?
     /// What checks have downloaded from a bucket since the current period began.
@@ -102,6 +104,8 @@ package struct StoreRecord: Observation, Equatable {
         seriesOnDisk = Set(try reader.all { (reader) throws(WireError) in try reader.longText() })
         guard reader.remaining > 0 else { return }
         volume = DiskVolume(label: try reader.longText(), uuid: try reader.longText())
+        guard reader.remaining > 0 else { return }
+        self.space = try reader.all { (reader) throws(WireError) in try DiskSpace(from: &reader) }.first
     }
 
     private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
@@ -139,5 +143,6 @@ package struct StoreRecord: Observation, Equatable {
         writer.put(raw: [hasDroppedChunks, keepsOldSnapshots].map { UInt8($0 ? 1 : 0) })
         writer.put(all: seriesOnDisk.sorted()) { $1.put(long: $0.utf8) }
         for text in [volume.label, volume.uuid] { writer.put(long: (text ?? "").utf8) }
+        writer.put(all: space.map { [$0] } ?? []) { $0.write(to: &$1) }
     }
 }

@@ -40,7 +40,7 @@ package struct EjectStoreRequest: Operation {
         let (context, known) = (owner.context, try owner.store(named: store))
         guard known.store.site.isDisk else {
             let kind = known.store.site.kind.rawValue
-throw Failure(.usage, "\(store) is a \(kind), which cannot be ejected", hint: "see `quloud help stores`")
+            throw Failure(.usage, "\(store) is a \(kind), which cannot be ejected", hint: "see `quloud help stores`")
         }
         if !isImmediate, known.writable != nil, try await !owner.currentStores().contains(known.id) {
             try await owner.catchUpStores(observer: OperationEvent.observer(emit))
