@@ -50,6 +50,7 @@ struct PieceRow {
             id: id(of: number), epoch: whole.epoch, fingerprint: nil, contentKey: key, plainSize: plainSize,
             sealedSize: sealedSize, purpose: purpose, quorum: 1, createdAt: createdAt)
         piece.piece = PiecePlace(place + index, of: whole.id)
+        piece.reach = whole.reach
         return piece
     }
 

@@ -129,9 +129,9 @@ struct ReplicaEdit {
         into nodes: inout [Int64: Counts]
     ) throws(DatabaseError) -> Int64 {
         let chunk = try database.first(
-            "SELECT sealed_size, live < quorum FROM chunks WHERE number = ?", .integer(number)
+            "SELECT sealed_size, \(Schema.isBelowQuorum()), reach FROM chunks WHERE number = ?", .integer(number)
         ) {
-            (size: $0.integer(0), isBelow: $0.int(1) == 1)
+            (size: $0.integer(0), isBelow: $0.int(1) == 1, reach: $0.integer(2))
         }
         guard let chunk else { return try count(piece: number, from: before, to: after, stores, into: &nodes) }
         var (live, kept) = (0, 0)
@@ -141,6 +141,7 @@ struct ReplicaEdit {
             for (node, standing) in copies where standing.state.counts && stores[node] != nil {
                 kept += sign
                 nodes[node, default: Counts()].wholes += sign
+                if standing.state.code <= 1 { try ReachRows.count(sign, of: chunk.reach, at: node, database) }
             }
         }
         let isPlaced = after.contains { node, standing in before[node]?.state.counts != standing.state.counts }

@@ -3,7 +3,7 @@ package import QuloudCore
 extension SQLiteOwnerCatalog: ChunkCatalog {
     private static let columns = """
         id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum, live, created_at, level, library, epoch, successor,
-        needed, number, kept
+        needed, number, kept, \(ReachRows.column)
         """
 
     private static let hasFingerprint =
@@ -15,6 +15,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             contentKey: try row.bytes32(2), plainSize: row.int(3), sealedSize: row.int(4), purpose: try row.choice(5),
             recipe: recipe(row), quorum: row.int(6), liveReplicas: row.int(7), createdAt: row.time(8))
         chunk.storeCopies = row.int(15)
+        chunk.reach = ReachRows.reach(row.text(16))
         chunk.successor = row.isNull(12) ? nil : try row.id(12)
         chunk.pieces = PieceCounts(needed: row.int(13), total: chunk.quorum)
         return chunk
@@ -125,16 +126,17 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
             try database.run(
                 """
                 INSERT INTO chunks (number, id, fingerprint, content_key, plain_size, sealed_size, purpose, quorum,
-                    created_at, level, library, epoch, needed)
-                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+                    created_at, level, library, epoch, needed, reach)
+                VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
                 """,
                 .integer(number), .id(chunk.id), .id(fingerprint), .bytes32(chunk.contentKey),
                 .integer(chunk.plainSize),
                 .integer(chunk.sealedSize), .integer(Int64(chunk.purpose.rawValue)), .integer(chunk.quorum),
                 .time(chunk.createdAt), level(chunk.recipe), library(chunk.recipe), .bits(chunk.epoch.value),
-                .integer(chunk.pieces?.needed ?? 0))
+                .integer(chunk.pieces?.needed ?? 0), .integer(try ReachRows.key(of: chunk.reach, database)))
             return number
         }
+        try ReachRows.change(known, database) { $0.union(chunk.reach) }
         let lacksFingerprint = try database.first(
             "SELECT fingerprint IS NULL FROM chunks WHERE number = ?", .integer(known)
         ) { $0.int(0) == 1 }
@@ -212,7 +214,7 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
         let page = try rows(
             """
             SELECT \(Self.columns) FROM chunks INDEXED BY chunks_under_quorum
-            WHERE placed AND live < quorum AND number > ? ORDER BY number LIMIT ?
+            WHERE placed AND \(Schema.isBelowQuorum()) AND number > ? ORDER BY number LIMIT ?
             """, .integer(try place(of: id)), .integer(max(limit, 0))
         ) { (row) throws(DatabaseError) in (chunk: try Self.chunk(row), number: row.integer(14)) }
         if let last = page.last { notePageEnd(last.chunk.id, number: last.number) }
@@ -229,7 +231,8 @@ extension SQLiteOwnerCatalog: ChunkCatalog {
                     AND state <= 1 AND mask >> (chunks.number & 63) & 1)
             ORDER BY number
             """, .id(store), .integer(numbers.lowerBound), .integer(numbers.upperBound),
-            .integer(withUnplaced ? 1 : 0), map: Self.chunk)
+            .integer(withUnplaced ? 1 : 0), map: Self.chunk
+        ).filter { $0.reach.includes(store: store) }
     }
 
     package func setQuorum(to quorum: Int) throws(CatalogError) {

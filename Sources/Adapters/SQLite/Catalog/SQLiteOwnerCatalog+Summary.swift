@@ -18,6 +18,7 @@ extension SQLiteOwnerCatalog {
                     summary.chunksInPieces = row.int(5)
                     return summary
                 } ?? CatalogSummary()
+            summary.reaches = try ReachRows.summaries(database)
             summary.chunksUnplaced =
                 try database.first("SELECT count(*) FROM chunks WHERE NOT placed") { $0.int(0) } ?? 0
             summary.snapshots =

@@ -9,7 +9,7 @@ extension Schema {
                     + witnesses),
             Step(format: 3, profiles),
             Step(format: 4, observations + shortChunkIndexes + replicaMasks + chunkCounters + leastQuorum + layouts),
-            Step(format: 5, pieceRows + wholeChunkCounters + fileContents),
+            Step(format: 5, pieceRows + wholeChunkCounters + reaches + fileContents),
         ])
 
     private static let fileContents = """

@@ -52,13 +52,14 @@ extension Schema {
             placed INTEGER NOT NULL DEFAULT 0,
             successor BLOB,
             needed INTEGER NOT NULL DEFAULT 0,
-            kept INTEGER NOT NULL DEFAULT 0
+            kept INTEGER NOT NULL DEFAULT 0,
+            reach INTEGER NOT NULL DEFAULT 0
         ) STRICT;
         CREATE INDEX chunks_with_fingerprint ON new_chunks (substr(fingerprint, 1, 5)) WHERE fingerprint IS NOT NULL;
-        CREATE INDEX chunks_under_quorum ON new_chunks (number) WHERE placed AND live < quorum;
+        CREATE INDEX chunks_under_quorum ON new_chunks (number) WHERE placed AND \(isBelowQuorum());
         CREATE INDEX chunks_not_placed ON new_chunks (placed) WHERE NOT placed;
         INSERT INTO new_chunks SELECT number, id, epoch, fingerprint, content_key, plain_size, sealed_size, purpose, level,
-            library, quorum, created_at, live, placed, successor, needed, kept FROM chunks WHERE whole IS NULL;
+            library, quorum, created_at, live, placed, successor, needed, kept, 0 FROM chunks WHERE whole IS NULL;
         DROP TABLE chunks;
         ALTER TABLE new_chunks RENAME TO chunks;
 
@@ -83,24 +84,24 @@ extension Schema {
         CREATE TRIGGER chunk_removed AFTER DELETE ON chunks BEGIN
             UPDATE totals SET chunks = chunks - 1, sealed_bytes = sealed_bytes - old.sealed_size,
                 in_pieces = in_pieces - (old.needed > 0),
-                below_quorum = below_quorum - (old.placed AND old.live < old.quorum),
+                below_quorum = below_quorum - (old.placed AND \(isBelowQuorum("old."))),
                 without_replica = without_replica - (old.placed AND old.live < max(old.needed, 1) AND old.kept = 0),
-                pending = pending - old.placed * max(old.quorum - old.live, 0);
+                pending = pending - (old.placed AND old.reach >= 0) * max(old.quorum - old.live, 0);
             INSERT INTO stretches VALUES (old.number >> 12, 1) ON CONFLICT (number) DO UPDATE SET version = version + 1;
         END;
-        CREATE TRIGGER chunk_changed AFTER UPDATE OF live, kept, placed, quorum ON chunks BEGIN
+        CREATE TRIGGER chunk_changed AFTER UPDATE OF live, kept, placed, quorum, reach ON chunks BEGIN
             UPDATE totals SET
                 below_quorum = below_quorum
-                    - (old.placed AND old.live < old.quorum) + (new.placed AND new.live < new.quorum),
+                    - (old.placed AND \(isBelowQuorum("old."))) + (new.placed AND \(isBelowQuorum("new."))),
                 without_replica = without_replica
                     - (old.placed AND old.live < max(old.needed, 1) AND old.kept = 0)
                     + (new.placed AND new.live < max(new.needed, 1) AND new.kept = 0),
-                pending = pending
-                    - old.placed * max(old.quorum - old.live, 0) + new.placed * max(new.quorum - new.live, 0);
+                pending = pending - (old.placed AND old.reach >= 0) * max(old.quorum - old.live, 0)
+                    + (new.placed AND new.reach >= 0) * max(new.quorum - new.live, 0);
         END;
-        CREATE TRIGGER chunk_completed AFTER UPDATE OF live, quorum ON chunks
-            WHEN (old.live < old.quorum) <> (new.live < new.quorum) BEGIN
-            UPDATE nodes SET lost = lost + (new.live < new.quorum) - (old.live < old.quorum)
+        CREATE TRIGGER chunk_completed AFTER UPDATE OF live, kept, quorum, reach ON chunks
+            WHEN \(isBelowQuorum("old.")) <> \(isBelowQuorum("new.")) BEGIN
+            UPDATE nodes SET lost = lost + \(isBelowQuorum("new.")) - \(isBelowQuorum("old."))
                 WHERE key IN (SELECT node FROM replica_rows
                     WHERE block = new.number >> 6 AND state = 3 AND mask >> (new.number & 63) & 1);
         END;

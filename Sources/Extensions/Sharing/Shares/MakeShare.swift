@@ -38,10 +38,12 @@ package struct MakeShare: Sendable {
             let content = SharedContent(
                 context, tree: tree, coverage: plan.coverage, reseals: wish.reseals, to: run.stage)
             let manifest = try await write(snapshot, selection, plan, content, through: run.stage)
+            var notes = SnapshotNotes()
+            notes.reach = context.settings.reach
             let shared = Snapshot(
                 id: SnapshotID(context.entropy.bytes32()), number: 1, createdAt: snapshot.createdAt, label: "",
                 host: "", base: [], roots: selection.roots, manifest: manifest, files: plan.files,
-                directories: plan.directories, bytes: plan.bytes, problems: 0)
+                directories: plan.directories, bytes: plan.bytes, problems: 0, notes: notes)
             var writer = WireWriter()
             writer.put(shared)
             return try await run.stage.submit(writer.take()[...], source: [], purpose: .metadata).value().ref

@@ -52,7 +52,7 @@ extension Audit {
         let inStore = context.destinations[holder.id].kind.keepsAllChunks
         // Peers count with the pieces of an erasure-coded chunk, and stores with the whole of it.
         let needed = chunks.filter {
-            SurplusRule.isNeeded($0, inStore: inStore) && (inStore ? $0.piece == nil : $0.pieces == nil)
+            SurplusRule.isNeeded($0, at: holder.id, inStore: inStore) && (inStore ? $0.piece == nil : $0.pieces == nil)
         }
         let proof = UnlistedProof(context, resealer)
         var count = 0

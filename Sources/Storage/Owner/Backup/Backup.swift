@@ -87,6 +87,8 @@ package struct Backup: Sendable {
 
     /// - Throws: also `BackupStopped`.
     package func run(_ task: BackupTask) async throws -> BackupResult {
+        var task = task
+        task.notes.reach = context.settings.reach
         let stop = Checkpoints.areMade(for: task, in: context) ? stop : BackupStop()
         let release = stop.hold()
         defer { release() }
@@ -125,6 +127,7 @@ package struct Backup: Sendable {
             context, of: task, survey, run: run, manifest: manifest, history: history, turn: turn, stop: stop)
         let walk = TreeWalk(
             context, tree: tree, stage: stage, manifest: manifest, checkpoints: checkpoints, rebundling: rebundling,
+            ownBundles: try await OwnBundles(context, of: task.series),
             epochs: try await context.vaults.all().epochs(of: task.vault), exceptions: exceptions,
             progress: progress, note: { [observer] in observer(.note($0)) })
         let look = LookAhead(

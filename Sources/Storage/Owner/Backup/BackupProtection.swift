@@ -66,7 +66,9 @@ struct BackupProtection: Sendable {
         try await wanted.add(head)
         var count = 0
         for try await page in context.catalog.pagesBelowQuorum(of: 256) {
-            count += try await context.catalog.numbers(of: page.map(\.id)).values.count { wanted.contains($0) }
+            // Content that a set without members shares with another set is owed to that one.
+            let own = page.filter { context.settings.reach.includesMembers || $0.purpose == .metadata }
+            count += try await context.catalog.numbers(of: own.map(\.id)).values.count { wanted.contains($0) }
         }
         return count
     }

@@ -24,6 +24,7 @@ final class SpaceForecast: Sendable {
 
     /// Progress is reported only now and then, so a backup that fails early may not have been judged yet.
     func warn(about progress: BackupProgress, _ observer: Observer) {
+        guard context.settings.reach.includesMembers else { return }
         // Measured against what is left, so what was uploaded already must not count again.
         let holes = progress.holeBytes
         let total = max(progress.countedBytes - max(progress.countedHoleBytes, holes), progress.bytes - holes)

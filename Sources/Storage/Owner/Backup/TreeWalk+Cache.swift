@@ -46,7 +46,7 @@ extension TreeWalk {
         // First, because spooling replaces what an interrupted backup has read of the file.
         var parts = CachedSegments(of: cached, in: file.directory, context.catalog)
         while let segments = try await parts.next() {
-            guard try await areStored(segments) else { return nil }
+            guard try await mayTakeOver(segments) else { return nil }
         }
         guard parts.isComplete else { return nil }
         // A copy, because another backup may replace the entry before the manifest has it.
@@ -72,7 +72,13 @@ extension TreeWalk {
                 try? FileContent.decode(cached.content)
             }
         guard let segments else { return nil }
-        return try await areStored(segments) ? segments : nil
+        return try await mayTakeOver(segments) ? segments : nil
+    }
+
+    /// See `OwnBundles`.
+    private func mayTakeOver(_ segments: [Segment]) async throws -> Bool {
+        guard try await areStored(segments) else { return false }
+        return !segments.contains { $0.length < $0.chunk.plainSize && foreign.contains($0.chunk.id) }
     }
 
     func areStored(_ segments: [Segment]) async throws -> Bool {
@@ -82,7 +88,10 @@ extension TreeWalk {
         guard !unknown.isEmpty else { return true }
         let known = try await context.catalog.chunks(Array(unknown))
         guard known.count == unknown.count, try await context.areWithinReach(Array(known.values)) else { return false }
-        if stored.count >= Self.storedMax { stored = [] }
+        guard known.values.allSatisfy({ $0.reach.covers(context.settings.reach) }) else { return false }
+        let others = try await ownBundles.foreign(among: Array(known.values))
+        if stored.count >= Self.storedMax { (stored, foreign) = ([], foreign.intersection(segments.map(\.chunk.id))) }
+        foreign.formUnion(others)
         stored.formUnion(unknown)
         return true
     }

@@ -20,12 +20,15 @@ actor TreeWalk {
     let checkpoints: Checkpoints
     let bundle: BundleBuilder
     let rebundling: Rebundling
+    let ownBundles: OwnBundles
     let intake: FileIntake
     /// What is remembered of a file counts if it was sealed in one of these: the epochs of the vault.
     let epochs: Set<EpochID>
     var items: [Item] = []
     /// Chunks that the catalog has lately been seen to have on holders.
     var stored: Set<ChunkID> = []
+    /// Those of them that only another set may have small files in.
+    var foreign: Set<ChunkID> = []
     static let storedMax = 16_384
     var links = LinkTable()
     var volumes = VolumeTable()
@@ -56,7 +59,7 @@ actor TreeWalk {
 
     init(
         _ context: OwnerContext, tree: any SourceTree, stage: SealingStage, manifest: ManifestWriter,
-        checkpoints: Checkpoints, rebundling: Rebundling,
+        checkpoints: Checkpoints, rebundling: Rebundling, ownBundles: OwnBundles,
         epochs: Set<EpochID>, exceptions: Exceptions, progress: ProgressMeter<BackupProgress>,
         note: @escaping @Sendable (Note) -> Void
     ) {
@@ -67,6 +70,7 @@ actor TreeWalk {
         self.manifest = manifest
         self.checkpoints = checkpoints
         self.rebundling = rebundling
+        self.ownBundles = ownBundles
         self.progress = progress
         self.note = note
         self.exceptions = exceptions

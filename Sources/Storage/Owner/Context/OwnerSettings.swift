@@ -44,6 +44,8 @@ package struct OwnerSettings: Sendable {
     package var hasBroker = true
     /// The node has own stores and no network, so the quorum is not asked of it.
     package var isAlone = false
+    /// Where the file content of this backup goes.
+    package var reach = Reach.everywhere
     /// nil unless this owner stores with strangers.
     package var strangers: Strangers?
     package var placement = PlacementPolicy()
@@ -76,6 +78,8 @@ package struct OwnerSettings: Sendable {
     package var copies: Int { max(quorum, (pieces?.spare ?? 0) + 1) }
     /// Copies of the catalog head, the snapshot list and the custody log. A recovery of any set needs them.
     package var historyCopies: Int { max(copies, strongestCopies) }
+    /// No peer gets the content, so its own stores are all the protection that is asked for.
+    package var isStoresOnly: Bool { isAlone || !reach.includesMembers }
     /// How many replicas, or pieces, of a new chunk the peers owe.
     var owedByPeers: Int { isAlone ? 0 : pieces?.total ?? copies }
     /// How many peers a change of the history has to reach.

@@ -8,7 +8,7 @@ actor ChunkLearner {
     private var known = ChunkSet()
     /// The manifest parts whose chunks this run has recorded. That the catalog has a part says nothing of those: an
     /// earlier run may have stopped in between.
-    private var recordedParts: Set<[ChunkID]> = []
+    private var recordedParts: [Reach: Set<[ChunkID]>] = [:]
     private var count = 0
     private var missing = 0
     private var replicas = 0
@@ -37,8 +37,12 @@ actor ChunkLearner {
     var counts: (known: Int, missing: Int, replicas: Int) { (count, missing, replicas) }
 
     /// - Parameter pieces: of those that lie in pieces.
-    func learn(_ refs: [ChunkRef], purpose: ChunkPurpose, pieces: [PieceList] = []) async throws {
+    func learn(_ refs: [ChunkRef], purpose: ChunkPurpose, pieces: [PieceList] = [], reach: Reach = .everywhere)
+        async throws
+    {
         let numbers = try await context.catalog.numbers(of: refs.map(\.id))
+        // Another snapshot may have brought them in with other destinations.
+        if !numbers.isEmpty { try await context.catalog.widenReach(of: numbers.keys.sorted(), to: reach) }
         var seen: Set<ChunkID> = []
         var fresh = refs.filter { numbers[$0.id].map(known.contains) != true && seen.insert($0.id).inserted }
         count += fresh.count
@@ -48,7 +52,7 @@ actor ChunkLearner {
         }
         let lists = Dictionary(pieces.map { ($0.chunk, $0) }, uniquingKeysWith: { $1 })
         var (batch, held): ([LearntChunk], Int) = ([], 0)
-        for chunk in fresh.map({ LearntChunk($0, purpose, lists[$0.id]) }) {
+        for chunk in fresh.map({ LearntChunk($0, purpose, lists[$0.id], reach: reach) }) {
             if held + chunk.held.count > Self.batch {
                 try await learn(batch)
                 (batch, held) = ([], 0)
@@ -74,7 +78,8 @@ actor ChunkLearner {
         try await learn([snapshot.manifest], purpose: .metadata)
         try await keep([snapshot.manifest])
         let root = try await reader.root(of: snapshot)
-        let chosen = await unrecorded(sample?.choose(among: root.parts) ?? root.parts)
+        let reach = snapshot.notes.reach
+        let chosen = await unrecorded(sample?.choose(among: root.parts) ?? root.parts, with: reach)
         var wanted = sample?.chunksMax ?? .max
         try await learn(root.nodes + chosen.joined(), purpose: .metadata)
         try await keep(root.nodes)
@@ -91,7 +96,7 @@ actor ChunkLearner {
                     pieces += content.pieces
                 }
             } catch let error as ChunkUnavailable {
-                try await learn(refs, purpose: .data, pieces: pieces)
+                try await learn(refs, purpose: .data, pieces: pieces, reach: reach)
                 throw error
             }
             if sample != nil {
@@ -99,16 +104,18 @@ actor ChunkLearner {
                 refs = Array(refs.filter { seen.insert($0.id).inserted }.prefix(wanted))
                 wanted -= refs.count
             }
-            try await learn(refs, purpose: .data, pieces: pieces)
-            if sample == nil { await noteRecorded(Array(parts)) }
+            try await learn(refs, purpose: .data, pieces: pieces, reach: reach)
+            if sample == nil { await noteRecorded(Array(parts), with: reach) }
         }
     }
 
-    private func unrecorded(_ parts: [[ChunkRef]]) -> [[ChunkRef]] {
-        parts.filter { !recordedParts.contains($0.map(\.id)) }
+    private func unrecorded(_ parts: [[ChunkRef]], with reach: Reach) -> [[ChunkRef]] {
+        parts.filter { recordedParts[reach]?.contains($0.map(\.id)) != true }
     }
 
-    private func noteRecorded(_ parts: [[ChunkRef]]) { recordedParts.formUnion(parts.map { $0.map(\.id) }) }
+    private func noteRecorded(_ parts: [[ChunkRef]], with reach: Reach) {
+        recordedParts[reach, default: []].formUnion(parts.map { $0.map(\.id) })
+    }
 
     /// Status reads manifests without the network, so the catalog keeps them, as it does after a backup.
     private nonisolated func keep(_ manifest: [ChunkRef]) async throws {
@@ -182,6 +189,8 @@ actor ChunkLearner {
         guard !context.isReader, all.count >= context.settings.neighboursFrom else { return (try await find(all), [:]) }
         let anchors = Neighbours.anchors(among: batch.count).flatMap { batch[$0].held }
         var receipts = try await find(anchors)
+        // Nobody answers for what never went to the members, and each search for it takes all the time there is.
+        if receipts.isEmpty, batch.allSatisfy({ !$0.reach.includesMembers }) { return ([:], [:]) }
         var beside = try await neighbours.copies(of: batch, beside: receipts, reception)
         let asked = Set(anchors.map(\.id))
         let rest = try await find(all.filter { beside[$0.id] == nil && !asked.contains($0.id) })

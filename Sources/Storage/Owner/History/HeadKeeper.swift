@@ -109,7 +109,7 @@ package struct HeadKeeper: Sendable {
         guard lacking > 0 else { return true }
         guard lacking <= store.record.outOfReach else { return false }
         guard let kept = try await context.headsAtStores()[store.id], kept < head.sequence else { return true }
-        let snapshots = try await context.catalog.allSnapshots().complete
+        let snapshots = try await context.catalog.allSnapshots().complete.going(to: store.id)
         guard !snapshots.isEmpty else { return true }
         return try await context.store(store.id, hasWholeOneOf: snapshots)
     }

@@ -12,7 +12,9 @@ package struct LearnSnapshots: Sendable {
     func again() async throws {
         let holders = Set(try await Discovery(context).holders().map(\.node))
         let learner = ChunkLearner(context, holders: holders, isForNews: true)
-        for snapshot in try await context.catalog.allSnapshots().reversed() { try await learner.learn(snapshot) }
+        for snapshot in try await context.catalog.allSnapshots().reversed().membersFirst {
+            try await learner.learn(snapshot)
+        }
     }
 
     package func run() async throws {
@@ -24,7 +26,7 @@ package struct LearnSnapshots: Sendable {
         if !isLogLearnt {
             do { try await LearnCustody(context, learner).run() } catch is ChunkUnavailable {}
         }
-        for snapshot in try await context.catalog.allSnapshots() where unlearnt.contains(snapshot.id) {
+        for snapshot in try await context.catalog.allSnapshots().membersFirst where unlearnt.contains(snapshot.id) {
             do {
                 try await learner.learn(snapshot)
                 try await context.catalog.noteLearnt(snapshot.id)
@@ -32,5 +34,12 @@ package struct LearnSnapshots: Sendable {
                 continue
             }
         }
+    }
+}
+
+extension Sequence<Snapshot> {
+    /// A chunk is looked for only once, and thoroughly among the members only for a snapshot that goes to them.
+    var membersFirst: [Snapshot] {
+        filter(\.notes.reach.includesMembers) + filter { !$0.notes.reach.includesMembers }
     }
 }

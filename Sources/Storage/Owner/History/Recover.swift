@@ -256,7 +256,7 @@ package struct Recover: Sendable {
         try await early(found)
         var unlearnt: Set<SnapshotID> = []
         // What newer ones say of a chunk is what holds.
-        for snapshot in found.reversed() {
+        for snapshot in found.reversed().membersFirst {
             do {
                 try await learner.learn(snapshot)
             } catch let error as ChunkUnavailable {

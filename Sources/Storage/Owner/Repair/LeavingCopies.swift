@@ -56,7 +56,12 @@ struct LeavingCopies: Sendable {
         let now = context.time.now
         let replicas = try await context.catalog.replicas(of: copies.map(\.chunk))
         var (free, doubtful): ([ReplicaID], [ReplicaChange]) = ([], [])
+        let inStores = try await context.catalog.keptOnlyByStores(among: Array(chunks.values))
         for copy in copies {
+            guard !inStores.contains(copy.chunk) else {
+                free.append(copy.id)
+                continue
+            }
             let others = replicas[copy.chunk, default: []].filter {
                 $0.state.counts && $0.node != copy.node && !going.contains($0.node)
                     && context.destinations[$0.node].replicasCount(for: .repair)

@@ -65,14 +65,20 @@ struct RepairPass: Sendable {
         var position: ChunkID?
         var left = need.bytes
         while left > 0, case let page = try await need.page(after: position, of: context.catalog), !page.isEmpty {
-            if case .belowQuorum(isLast: false) = need { try await unlisted.learn(page) }
-            await supply.expect(page)
+            let owed = page.filter(\.reach.includesMembers)
+            if case .belowQuorum(isLast: false) = need { try await unlisted.learn(owed) }
+            await supply.expect(owed)
             let replicas = try await context.catalog.replicas(of: page.map(\.id))
             for chunk in page where left > 0 {
                 position = chunk.id
                 left -= Int64(chunk.sealedSize)
                 result.chunks += 1
                 progress.update { $0.chunks += 1 }
+                guard chunk.reach.includesMembers else {
+                    if case .belowQuorum = need { result.unrecoverable.append(chunk.id) } else { result.healed += 1 }
+                    if try await upload.yields(by: slices) { break }
+                    continue
+                }
                 let lack = try await lack(of: chunk, replicas[chunk.id, default: []], among: holders)
                 guard let lack else {
                     result.healed += 1

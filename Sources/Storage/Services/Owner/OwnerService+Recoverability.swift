@@ -52,7 +52,9 @@ extension OwnerService {
 
     /// The settings that the chunks of a snapshot are stored by.
     package func settings(of snapshot: Snapshot) -> OwnerSettings {
-        sets.all.first { $0.name == snapshot.notes.set }?.placing(context.settings) ?? context.settings
+        var settings = sets.all.first { $0.name == snapshot.notes.set }?.placing(context.settings) ?? context.settings
+        settings.reach = snapshot.notes.reach
+        return settings
     }
 
     func isScheduled(_ set: String) -> Bool { sets.all.contains { $0.name == set && $0.schedule != nil } }
@@ -105,7 +107,11 @@ extension OwnerService {
 extension RecoverabilityFacts {
     /// A vault is as recoverable as the worst of its backups.
     fileprivate mutating func include(_ backup: RecoverabilityFacts) {
-        copies.content.add(backup.copies.content)
+        if backup.settings.reach.includesMembers {
+            copies.content.add(backup.copies.content)
+        } else {
+            copies.contentOfStores.add(backup.copies.content)
+        }
         copies.index.add(backup.copies.index)
         isExact = isExact && backup.isExact
         isWhole = isWhole && backup.isWhole && backup.shrunk.isEmpty

@@ -91,7 +91,6 @@ extension OwnerService {
         task.leavesOut = set.leavesOut
         task.copiesDatabases = set.copiesDatabases
         task.notes = SnapshotNotes(set: set.name, tags: set.tags)
-        task.notes.reach = set.reach
         var settings = set.placing(context.settings)
         settings.oneFileSystem = set.oneFileSystem || settings.oneFileSystem
         settings.up = RateLimit(context.time) { [sets, time = context.time] in

@@ -52,6 +52,7 @@ extension BackupSet {
     /// The usual settings, with how and on how many nodes its chunks are to lie.
     func placing(_ usual: OwnerSettings) -> OwnerSettings {
         var settings = usual
+        settings.reach = reach
         if let quorum, quorum > usual.quorum { (settings.usualQuorum, settings.quorum) = (usual.quorum, quorum) }
         if let pieces { settings.pieces = pieces }
         return settings

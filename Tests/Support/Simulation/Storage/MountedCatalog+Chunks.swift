@@ -43,6 +43,16 @@ extension MountedCatalog: ChunkCatalog {
         let inner = inner
         try await write { () async throws(CatalogError) in try await inner.raiseQuorum(of: chunks, to: quorum) }
     }
+    func widenReach(of chunks: [ChunkID], to reach: Reach) async throws(CatalogError) {
+        let inner = inner
+        // As the real catalog, it writes nothing if there is nothing to change.
+        guard try await inner.chunks(chunks).values.contains(where: { !$0.reach.covers(reach) }) else { return }
+        try await write { () async throws(CatalogError) in try await inner.widenReach(of: chunks, to: reach) }
+    }
+    func setReach(of chunks: [ChunkID], to reach: Reach) async throws(CatalogError) {
+        let inner = inner
+        try await write { () async throws(CatalogError) in try await inner.setReach(of: chunks, to: reach) }
+    }
     func keepSealed(_ sealed: [UInt8], of chunk: ChunkID) async throws(CatalogError) {
         let inner = inner
         try await write { () async throws(CatalogError) in try await inner.keepSealed(sealed, of: chunk) }

@@ -147,6 +147,7 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
             let lacking = (withUnplaced ? Set(state.numbers.keys) : state.placed).filter { id in
                 let copy = state.replicas[id]?[store]?.state
                 return numbers.contains(state.place(id)) && copy != .valid && copy != .unproved
+                    && state.chunks[id]?.reach.includes(store: store) == true
             }
             return lacking.sorted { state.place($0) < state.place($1) }.compactMap { state.current($0) }
         }
@@ -216,12 +217,20 @@ extension InMemoryOwnerCatalog: ReplicaCatalog {
             summary.sealedBytes = chunks.values.reduce(0) { $0 + Int64($1.sealedSize) }
             summary.chunksUnplaced = Set(chunks.keys).subtracting(state.placed).count
             for chunk in state.placed.compactMap({ state.current($0) }) {
-                if chunk.liveReplicas < chunk.quorum { summary.chunksBelowQuorum += 1 }
+                if chunk.isBelowQuorum { summary.chunksBelowQuorum += 1 }
                 if !chunk.isThere { summary.chunksWithoutReplica += 1 }
-                summary.pendingReplicas += max(chunk.quorum - chunk.liveReplicas, 0)
+                if chunk.reach.includesMembers { summary.pendingReplicas += max(chunk.quorum - chunk.liveReplicas, 0) }
+                guard chunk.reach != .everywhere else { continue }
+                summary.reaches[chunk.reach, default: ReachSummary()].chunks += 1
+                for copy in state.counting(chunk.id) where state.roles[copy.node] != nil {
+                    guard copy.state == .valid || copy.state == .unproved else { continue }
+                    summary.reaches[chunk.reach]?.soundCopies[copy.node, default: 0] += 1
+                }
             }
             let incomplete = Set(
-                state.chunks.keys.filter { id in state.current(id).map { $0.liveReplicas < $0.quorum } ?? false })
+                state.chunks.keys.filter { id in
+                    state.current(id).map { $0.piece == nil ? $0.isBelowQuorum : $0.liveReplicas == 0 } ?? false
+                })
             let replicas = state.replicas.values.flatMap(\.values)
             summary.replicas = Self.counts(replicas.filter { state.roles[$0.node] == nil }, incomplete)
             let all = state.nodes.values.sorted { $0.id < $1.id }.map { node in

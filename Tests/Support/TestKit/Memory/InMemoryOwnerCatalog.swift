@@ -78,6 +78,7 @@ package final class InMemoryOwnerCatalog: Sendable {
             func inQuorum(_ part: ChunkID) -> Int { counting(part).count { roles[$0.node] != .extra } }
             chunk.liveReplicas = pieces[id]?.count { inQuorum($0) > 0 } ?? inQuorum(id)
             chunk.storeCopies = chunk.piece == nil ? counting(id).count { roles[$0.node] != nil } : 0
+            if let whole = chunk.piece?.chunk { chunk.reach = chunks[whole]?.reach ?? .everywhere }
             return chunk
         }
 
@@ -164,6 +165,7 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
                     state.lastNumber += 1
                     state.places[piece.id] = state.lastNumber
                 }
+                if let known = state.chunks[given.id] { state.chunks[given.id]?.reach = known.reach.union(given.reach) }
                 if state.chunks[given.id]?.recipe == nil { state.chunks[given.id]?.recipe = given.recipe }
                 if let fingerprint = given.fingerprint, state.chunks[given.id]?.fingerprint == nil {
                     let other = state.byFingerprint[fingerprint]
@@ -202,7 +204,7 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
             let later = state.placed.sorted { state.place($0) < state.place($1) }.filter {
                 state.place($0) > id.map(state.place) ?? -1
             }
-            let below = later.compactMap { state.current($0) }.filter { $0.liveReplicas < $0.quorum }
+            let below = later.compactMap { state.current($0) }.filter(\.isBelowQuorum)
             return Array(below.prefix(max(limit, 0)))
         }
     }
@@ -223,6 +225,20 @@ extension InMemoryOwnerCatalog: ChunkCatalog {
             for id in chunks where state.chunks[id].map({ $0.quorum < quorum && $0.pieces == nil }) ?? false {
                 state.chunks[id]?.quorum = quorum
             }
+        }
+    }
+
+    package func widenReach(of chunks: [ChunkID], to reach: Reach) async throws(CatalogError) {
+        state.withLock { state in
+            for id in chunks {
+                if let known = state.chunks[id] { state.chunks[id]?.reach = known.reach.union(reach) }
+            }
+        }
+    }
+
+    package func setReach(of chunks: [ChunkID], to reach: Reach) async throws(CatalogError) {
+        state.withLock { state in
+            for id in chunks { state.chunks[id]?.reach = reach }
         }
     }
 

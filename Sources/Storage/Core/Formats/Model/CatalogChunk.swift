@@ -53,9 +53,13 @@ package struct CatalogChunk: Sendable, Equatable {
     package let createdAt: Timestamp
     /// The same plaintext in a newer epoch, if it was sealed anew.
     package var successor: ChunkID?
+    /// Where replicas may be added. A piece has the reach of its chunk.
+    package var reach = Reach.everywhere
 
     /// Nodes that can be counted on have enough to bring it back.
     package var isThere: Bool { spareNow >= 0 || storeCopies > 0 }
+    /// The members owe nothing of a chunk that does not go to them: it counts only once no copy is left.
+    package var isBelowQuorum: Bool { reach.includesMembers ? liveReplicas < quorum : !isThere }
     /// So many of its nodes may be lost as it lies now.
     package var spareNow: Int { liveReplicas - (pieces?.needed ?? 1) }
 

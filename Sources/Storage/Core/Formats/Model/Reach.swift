@@ -24,6 +24,9 @@ package enum Reach: Hashable, Sendable {
         return stores.contains(store)
     }
 
+    /// - Parameter isStore: false for a peer.
+    package func includes(_ node: NodeID, isStore: Bool) -> Bool { isStore ? includes(store: node) : includesMembers }
+
     package func union(_ other: Reach) -> Reach {
         guard case .only(let stores, let members) = self, case .only(let more, let moreMembers) = other else {
             return .everywhere
@@ -62,4 +65,8 @@ extension SnapshotNotes {
         get { tags + reach.tags }
         set { (tags, reach) = (newValue.filter { !Reach.isTag($0) }, Reach(tags: newValue)) }
     }
+}
+
+extension [Snapshot] {
+    package func going(to store: NodeID) -> [Snapshot] { filter { $0.notes.reach.includes(store: store) } }
 }

@@ -39,14 +39,29 @@ package struct CatalogSummary: Sendable, Equatable {
     package var replicas = ReplicaCounts()
     package var byNode: [NodeSummary] = []
     package var stores: [StoreSummary] = []
+    /// The placed chunks that do not go everywhere.
+    package var reaches: [Reach: ReachSummary] = [:]
     package init() {}
 }
 
 extension CatalogSummary {
-    /// How many chunks an own store has no sound copy of.
+    /// How many of the chunks that go to an own store it has no sound copy of.
     package func lacking(at store: NodeID) -> Int {
         let held = stores.first { $0.holder.node.id == store }
-        return chunks - chunksUnplaced - (held?.wholeChunks ?? 0) + (held?.holder.replicas.suspect ?? 0)
+        let notMeant = reaches.filter { !$0.key.includes(store: store) }.values
+            .reduce(0) { $0 + $1.chunks - $1.soundCopies[store, default: 0] }
+        return chunks - chunksUnplaced - notMeant - (held?.wholeChunks ?? 0) + (held?.holder.replicas.suspect ?? 0)
+    }
+}
+
+/// The placed chunks that have one reach.
+package struct ReachSummary: Sendable, Equatable {
+    package var chunks: Int
+    /// How many of them each own store has, inside the reach or outside. Stores without any are absent.
+    package var soundCopies: [NodeID: Int]
+
+    package init(chunks: Int = 0, soundCopies: [NodeID: Int] = [:]) {
+        (self.chunks, self.soundCopies) = (chunks, soundCopies)
     }
 }
 
@@ -161,7 +176,8 @@ package protocol ReplicaCatalog: Sendable {
     /// with its replicas and releases.
     func setRole(_ role: StoreRole?, of store: KnownNode) async throws(CatalogError)
 
-    /// Those of the chunks with these numbers that were placed, and of which a store has no copy or a suspect one. No pieces.
+    /// Those of the chunks with these numbers that were placed and go to a store, and of which it has no copy or a suspect
+    /// one. No pieces.
     /// - Parameter withUnplaced: also those that were never placed, or whose loss was accepted.
     func chunks(
         lackingAt store: NodeID, numbered numbers: Range<Int>, withUnplaced: Bool

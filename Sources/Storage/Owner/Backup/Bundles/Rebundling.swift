@@ -20,7 +20,9 @@ struct Rebundling: Sendable {
         account = saved ?? account
         guard account.isSurveyDue, !task.forcesReading, areDestinationsReady else { return }
         let survey = try await BundleSurvey(context, tree: tree, named: NamedPaths(named))
-        peers = try await context.holdingNodes().filter { context.kind(of: $0).isPeer }
+        if context.settings.reach.includesMembers {
+            peers = try await context.holdingNodes().filter { context.kind(of: $0).isPeer }
+        }
         let credit = RebundleRule.usable(account.credit, rooms: rooms)
         let chosen = RebundleRule.bundlesToEmpty(
             survey.bundles, credit: credit, gainMin: context.settings.chunkSizes.least)
@@ -46,16 +48,18 @@ struct Rebundling: Sendable {
         if account != saved { try await context.keep(account, of: series) }
     }
 
+    private var stores: [KnownStore] {
+        context.stores.all.filter { $0.store.role != nil && context.settings.reach.includes(store: $0.id) }
+    }
+
     /// Otherwise a file would leave a bundle that all destinations have for one that some lack.
     private var areDestinationsReady: Bool {
-        let stores = context.stores.all.filter { $0.store.role != nil }
         guard stores.allSatisfy({ $0.writable != nil }) else { return false }
         return peers.union(stores.map(\.id)).allSatisfy { [.ready, .busy].contains(context.destinations[$0].state) }
     }
 
     private var rooms: [Int64] {
-        let atStores = context.stores.all.filter { $0.store.role != nil }.compactMap(\.room)
-        return atStores + peers.compactMap { context.destinations[$0].freeBytes }
+        stores.compactMap(\.room) + peers.compactMap { context.destinations[$0].freeBytes }
     }
 
     /// A process that has just started knows nothing against a peer that is off.

@@ -54,7 +54,9 @@ actor ChunkMover {
     }
 
     private func move(_ ref: ChunkRef) async throws -> ChunkSlot {
-        if let next = try await context.catalog.successor(of: ref.id, outside: earlier), next.isThere {
+        if let next = try await context.catalog.successor(of: ref.id, outside: earlier), next.isThere,
+            next.reach.covers(context.settings.reach)
+        {
             return ChunkSlot(settled: next.ref)
         }
         let plaintext: ArraySlice<UInt8>

@@ -50,7 +50,7 @@ package struct Reseal: Sendable {
         var result = ResealResult()
         // What several sets share lies as the first of them wants it.
         let snapshots = try await context.catalog.allSnapshots().reversed()
-        for snapshot in snapshots.sorted(by: { settings($0).spare > settings($1).spare }) {
+        for snapshot in snapshots.sorted(by: { strength(of: $0) > strength(of: $1) }) {
             guard try await isOf(earlier, snapshot) else { continue }
             let moved = try await move(snapshot, from: earlier, to: vault)
             result.snapshots += 1
@@ -61,6 +61,17 @@ package struct Reseal: Sendable {
         result.add(try await others())
         try await context.vaults.noteMoved(name)
         return result
+    }
+
+    private func strength(of snapshot: Snapshot) -> Int {
+        snapshot.notes.reach.includesMembers ? settings(snapshot).spare : -1
+    }
+
+    /// The new chunks go where the snapshot does.
+    private func context(for snapshot: Snapshot) -> OwnerContext {
+        var settings = settings(snapshot)
+        settings.reach = snapshot.notes.reach
+        return context.with(settings)
     }
 
     private func isOf(_ epochs: Set<EpochID>, _ snapshot: Snapshot) async throws -> Bool {
@@ -77,7 +88,7 @@ package struct Reseal: Sendable {
     private func move(
         _ snapshot: Snapshot, from earlier: Set<EpochID>, to vault: VaultKeys
     ) async throws -> ChunkMover.Counts {
-        let context = context.with(settings(snapshot))
+        let context = context(for: snapshot)
         let run = try await PlacingRun(context, vault: vault)
         let mover = ChunkMover(context, tree: tree, from: earlier, stage: run.stage)
         let writer = HistoryWriter(context)
@@ -112,7 +123,7 @@ package struct Reseal: Sendable {
         for part in try await reader.root(of: snapshot).parts {
             for old in try await context.catalog.chunks(reader.chunks(in: part)).values {
                 guard let new = try await context.catalog.successor(of: old.id, outside: earlier) else { continue }
-                if new.spareNow < min(old.spareNow, wanted) { return false }
+                if snapshot.notes.reach.includesMembers, new.spareNow < min(old.spareNow, wanted) { return false }
             }
         }
         return try await spare(ofManifest: moved) >= min(spare(ofManifest: snapshot), wanted)

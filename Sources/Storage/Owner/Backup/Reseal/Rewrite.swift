@@ -8,6 +8,18 @@ package actor Rewrite {
         let chunk: ChunkID
         let range: Range<Int>
         let epoch: EpochID
+        let audience: Audience
+    }
+
+    /// Snapshots that may share a bundle; see `OwnBundles`.
+    private struct Audience: Hashable {
+        let reach: Reach
+        let series: Series?
+
+        init(_ snapshot: Snapshot) {
+            reach = snapshot.notes.reach
+            series = reach.includesMembers ? nil : snapshot.series
+        }
     }
 
     private let context: OwnerContext
@@ -61,6 +73,8 @@ package actor Rewrite {
     package func run(_ finding: RewriteSurvey.Finding, keeping roots: [TreePath], with settings: OwnerSettings)
         async throws
     {
+        var settings = settings
+        settings.reach = finding.snapshot.notes.reach
         let (context, snapshot) = (context.with(settings), finding.snapshot)
         let name = try await context.vaults.all().epochs.first { $0.id == snapshot.manifest.epoch }?.name
         let run = try await PlacingRun(context, vault: try await context.vaults.current(name ?? KeyRing.usual))
@@ -92,7 +106,8 @@ package actor Rewrite {
                 path = record.path.map(snapshot.base.appending) ?? path
                 var segments: [PendingSegment] = []
                 for segment in record.segments {
-                    segments.append(try await pending(segment, of: path, into: bundle, stage.vault.epoch))
+                    segments.append(
+                        try await pending(segment, of: path, into: bundle, stage.vault.epoch, Audience(snapshot)))
                 }
                 switch record {
                 case .file(let name, let attributes, let size, _):
@@ -118,12 +133,15 @@ package actor Rewrite {
         )
     }
 
-    private func pending(_ segment: Segment, of path: SystemPath, into bundle: BundleBuilder, _ epoch: EpochID)
+    private func pending(
+        _ segment: Segment, of path: SystemPath, into bundle: BundleBuilder, _ epoch: EpochID, _ audience: Audience
+    )
         async throws -> PendingSegment
     {
         guard survey.shared.contains(segment.chunk.id) else { return PendingSegment(segment) }
         let place = Place(
-            chunk: segment.chunk.id, range: segment.chunkOffset..<segment.chunkOffset + segment.length, epoch: epoch)
+            chunk: segment.chunk.id, range: segment.chunkOffset..<segment.chunkOffset + segment.length, epoch: epoch,
+            audience: audience)
         if repacked[place] == nil {
             let bytes = Array(try await plain.open(segment.chunk).dropFirst(segment.chunkOffset).prefix(segment.length))
             guard SHA256.tree(bytes) == segment.digest else { throw ManifestError.damaged }

@@ -144,7 +144,12 @@ extension OwnerContext {
     }
 
     /// A node without a network has to wait for one of its stores.
-    package var hasNowhereToStore: Bool { settings.isAlone && stores.writable.isEmpty }
+    package var hasNowhereToStore: Bool { hasNowhereToStore(.everywhere) }
+
+    /// So has a set that does not go to the members, for one of its own.
+    package func hasNowhereToStore(_ reach: Reach) -> Bool {
+        (settings.isAlone || !reach.includesMembers) && !stores.writable.contains { reach.includes(store: $0.id) }
+    }
 
     /// Whether a backup may rely on these chunks. A copy on a disk that is away cannot be passed on to the one that is here,
     /// and its source may have changed in part, so such content is read and stored again.

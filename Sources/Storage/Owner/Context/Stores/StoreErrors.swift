@@ -20,13 +20,20 @@ extension Failure {
             hint: "check that \(store.site.place) can be read, then try again; nothing was deleted")
     }
 
-    static func noStore(_ stores: OwnStores) -> Failure {
-        let ejected = stores.all.first(where: \.isEjected).map {
+    package static func noStore(_ stores: OwnStores, within reach: Reach = .everywhere) -> Failure {
+        let meant = stores.all.filter { reach.includes(store: $0.id) }
+        guard !meant.isEmpty || reach == .everywhere else {
+            let cause = reach.includesMembers ? "the members, and this node has none" : "stores that were removed"
+            return Failure(
+                .partly, "this backup goes only to \(cause); nothing was stored",
+                hint: "choose its destinations with `quloud sets edit NAME --to STORE`")
+        }
+        let ejected = meant.first(where: \.isEjected).map {
             "to use \($0.store.name) again, run `sudo quloud stores add \(Wording.argument($0.store.name)) \(Wording.argument($0.store.site.place))`"
         }
         return Failure(
             .partly,
-            "no store can take data (\(stores.all.map(\.absence).joined(separator: "; "))); nothing was stored",
+            "no store can take data (\(meant.map(\.absence).joined(separator: "; "))); nothing was stored",
             hint: ejected ?? stores.remedy)
     }
 }

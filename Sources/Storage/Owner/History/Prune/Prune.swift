@@ -56,6 +56,7 @@ package struct Prune: Sendable {
                 try await prune(unwanted, isDry: isDry, into: &result)
             }
         }
+        if running.isEmpty { try await SettleReach(context).run(isDry: isDry, into: &result) }
         if dropsUnfinished, !isDry {
             for node in try await context.catalog.pendingReleases().keys.sorted() {
                 try await context.catalog.hastenReleases(at: node)

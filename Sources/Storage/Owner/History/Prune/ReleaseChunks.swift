@@ -126,7 +126,8 @@ package struct ReleaseChunks: Sendable {
     private func needed(among chunks: [ChunkID], at node: NodeID) async throws(CatalogError) -> Set<ChunkID> {
         let inStore = context.destinations[node].kind.keepsAllChunks
         let known = try await context.catalog.chunks(chunks).values
-        let needed = known.filter { SurplusRule.isNeeded($0, inStore: inStore) }
+        let spare = inStore ? [] : try await context.catalog.keptOnlyByStores(among: Array(known))
+        let needed = known.filter { !spare.contains($0.id) && SurplusRule.isNeeded($0, at: node, inStore: inStore) }
         guard let shortage else { return Set(needed.map(\.id)) }
         let numbers = try await context.catalog.numbers(of: needed.map(\.id))
         let left = needed.filter { chunk in

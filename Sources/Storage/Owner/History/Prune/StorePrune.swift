@@ -25,11 +25,11 @@ package struct StorePrune: Sendable {
     /// Whether a recovery from the store alone would still find a whole snapshot, even if nothing more fits afterwards.
     /// Also true if the store loses none, or if the user has forgotten them all: retention never does.
     package func sparesSnapshot(at store: NodeID) async throws -> Bool {
-        let present = try await context.catalog.allSnapshots().complete
+        let present = try await context.catalog.allSnapshots().complete.going(to: store)
         guard !present.isEmpty, try await !context.storesWithNewestHead().contains(store) else { return true }
         guard let heads = try await heads(at: store) else { return false }
         guard let head = heads.first else { return true }
-        let listed = try await ChunkFetcher(context).snapshotList(in: head).snapshots.complete
+        let listed = try await ChunkFetcher(context).snapshotList(in: head).snapshots.complete.going(to: store)
         let manifests = Set(present.map(\.manifest.id))
         let staying = listed.filter { manifests.contains($0.manifest.id) }
         guard staying.count < listed.count else { return true }

@@ -58,7 +58,8 @@ struct RepairList: Sendable {
             let siblings = rebuildsPieces ? chunk.piece.flatMap { pieces[$0.chunk] } ?? [] : []
             guard !holders.isEmpty || siblings.contains(where: \.isThere) else { return nil }
             // Ending a share relies on the owner knowing every copy of the share's own chunks.
-            let mayCopy = (chunk.piece == nil || rebuildsPieces) && !shares.contains(chunk.epoch)
+            let mayCopy =
+                (chunk.piece == nil || rebuildsPieces) && !shares.contains(chunk.epoch) && chunk.reach.includesMembers
             let limit = RepairPage.holdersMax
             return Row(
                 chunk: chunk, holders: Array(holders.prefix(limit)), copies: mayCopy ? min(wanted, limit) : 0)

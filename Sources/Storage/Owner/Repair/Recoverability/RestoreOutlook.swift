@@ -6,6 +6,8 @@ package struct RestoreOutlook: Sendable, Equatable {
     package struct Facts: Sendable {
         /// The chunks that a restore on this machine fetches.
         package var content = CopyCensus()
+        /// More of those, in a sum of several backups: the content that is not meant for the members.
+        package var contentOfStores = CopyCensus()
         /// What a recovery needs besides: manifest, snapshot list, custody log and catalog head.
         package var index = CopyCensus()
         package var hasOffSiteHolder = false
@@ -41,12 +43,14 @@ package struct RestoreOutlook: Sendable, Equatable {
     package let isProtected: Bool
 
     package init(_ facts: Facts, wanting settings: OwnerSettings) {
-        let all = facts.content.merging(facts.index, uniquingKeysWith: +)
+        let content = facts.content.merging(facts.contentOfStores, uniquingKeysWith: +)
+        let all = content.merging(facts.index, uniquingKeysWith: +)
+        let owed = settings.isStoresOnly ? [] : Array(facts.content.keys) + facts.index.keys
         func bytes(where isMeant: (CopyCount) -> Bool) -> Int64 { all.filter { isMeant($0.key) }.values.reduce(0, +) }
         func isSiteOnly(_ count: CopyCount) -> Bool {
             count.storedSpare >= 0 && count.storedOffSite < count.needed && count.stores.storedOffSite == 0
         }
-        isRestorable = facts.content.keys.allSatisfy(\.isRestorable)
+        isRestorable = content.keys.allSatisfy(\.isRestorable)
         survivesMachineLoss =
             !all.isEmpty && all.keys.allSatisfy { $0.online - $0.boundToMachine >= $0.needed || $0.stores.apart > 0 }
         survivesSiteLoss = all.keys.allSatisfy {
@@ -56,17 +60,17 @@ package struct RestoreOutlook: Sendable, Equatable {
         storedSpareHolders = all.keys.map(\.storedSpare).min() ?? -1
         lostBytes = bytes { $0.storedSpare < 0 }
         siteOnlyBytes = bytes(where: isSiteOnly)
-        needsOffSiteCopies = !settings.isAlone && facts.hasOffSiteHolder && all.keys.contains(where: isSiteOnly)
-        isTooWeak = !settings.isAlone && all.keys.contains { max($0.wanted, $0.stored) - $0.needed < settings.spare }
-        let sound = (facts.content.isEmpty ? all : facts.content).keys.map(\.stores.sound)
+        needsOffSiteCopies = facts.hasOffSiteHolder && owed.contains(where: isSiteOnly)
+        isTooWeak = owed.contains { max($0.wanted, $0.stored) - $0.needed < settings.spare }
+        let sound = (content.isEmpty ? all : content).keys.map(\.stores.sound)
         completeStores = sound.reduce(sound.first ?? []) { $0.intersection($1) }
-        needsDisk = isRestorable && facts.content.keys.contains { $0.online < $0.needed && $0.stores.attached == 0 }
-        isOnlyInStores = !settings.isAlone && all.keys.contains { $0.inQuorum < $0.needed && $0.stores.usable > 0 }
-        let hasQuorum = all.keys.allSatisfy {
+        needsDisk = isRestorable && content.keys.contains { $0.online < $0.needed && $0.stores.attached == 0 }
+        isOnlyInStores = owed.contains { $0.inQuorum < $0.needed && $0.stores.usable > 0 }
+        let hasQuorum = owed.allSatisfy {
             $0.inQuorum >= min($0.wanted, $0.isInPieces ? settings.places : settings.copies)
                 && $0.inQuorum - $0.needed >= settings.spare
         }
         isProtected =
-            spareHolders >= 0 && (settings.isAlone || hasQuorum && !facts.hasExpiredLeases && !needsOffSiteCopies)
+            spareHolders >= 0 && (settings.isStoresOnly || hasQuorum && !facts.hasExpiredLeases && !needsOffSiteCopies)
     }
 }

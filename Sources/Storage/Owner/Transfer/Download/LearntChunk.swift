@@ -6,9 +6,10 @@ struct LearntChunk: Sendable {
     private let ref: ChunkRef
     private let purpose: ChunkPurpose
     private let pieces: PieceList?
+    let reach: Reach
 
-    init(_ ref: ChunkRef, _ purpose: ChunkPurpose, _ pieces: PieceList?) {
-        (self.ref, self.purpose, self.pieces) = (ref, purpose, pieces)
+    init(_ ref: ChunkRef, _ purpose: ChunkPurpose, _ pieces: PieceList?, reach: Reach = .everywhere) {
+        (self.ref, self.purpose, self.pieces, self.reach) = (ref, purpose, pieces, reach)
     }
 
     /// What nodes may have of it: the chunk, or its pieces.
@@ -29,9 +30,11 @@ struct LearntChunk: Sendable {
 
     func prepared(_ settings: OwnerSettings, at now: Timestamp) -> PreparedChunk {
         func row(_ id: ChunkID, _ contentKey: Bytes32, _ plainSize: Int, _ size: Int, _ quorum: Int) -> CatalogChunk {
-            CatalogChunk(
+            var chunk = CatalogChunk(
                 id: id, epoch: ref.epoch, fingerprint: nil, contentKey: contentKey, plainSize: plainSize,
                 sealedSize: size, purpose: purpose, quorum: quorum, createdAt: now)
+            chunk.reach = reach
+            return chunk
         }
         guard let pieces else {
             let size = ref.sealedSize

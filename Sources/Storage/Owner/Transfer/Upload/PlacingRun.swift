@@ -1,6 +1,7 @@
 import QuloudCore
 
-/// An `UploadRun` for new data: whatever is submitted to its stage is sealed, and goes to every destination.
+/// An `UploadRun` for new data: whatever is submitted to its stage is sealed, and goes to the destinations of the
+/// context's reach. Metadata goes everywhere.
 package struct PlacingRun: Sendable {
     package let stage: SealingStage
     private let upload: UploadRun
@@ -22,7 +23,8 @@ package struct PlacingRun: Sendable {
         for number in targets.indices where isUrgent { targets[number].limits = [] }
         let memoryLeft = context.settings.memoryMax - 2 * SealingStage.share(of: context.settings.memoryMax)
         upload = try await UploadRun(
-            context, to: targets, for: needsLittle ? .history : .content, memoryMax: memoryLeft
+            context, to: targets, for: needsLittle ? .history : .content, memoryMax: memoryLeft,
+            within: needsLittle ? .everywhere : context.settings.reach
         ) { count, target in
             if target.countsTowardsQuorum { progress.update { $0.replicasConfirmed += count } }
         } concluded: { bytes in

@@ -114,9 +114,15 @@ package final class SealingStage: Sendable {
         // One with a replica may be on its way to the others.
         if run.joins(chunk.id, bytes: job.content) { return true }
         guard try await context.areWithinReach([chunk]) else { return false }
+        // The repair at the end of the backup takes it to the further destinations.
+        if !chunk.reach.covers(reach(of: job)) {
+            try await context.catalog.widenReach(of: [chunk.id], to: reach(of: job))
+        }
         secure(job)
         return true
     }
+
+    private func reach(of job: Job) -> Reach { job.purpose == .data ? context.settings.reach : .everywhere }
 
     private func secure(_ job: Job) {
         progress.update { $0.securedBytes += Int64(job.content) }
@@ -138,7 +144,8 @@ package final class SealingStage: Sendable {
     ) async throws -> (ref: ChunkRef, pieces: PieceList?) {
         let sealed = try sealed(job.plaintext, fingerprint, lost: lost, sealer)
         let known = try await context.catalog.chunks([sealed.id])[sealed.id]
-        let isCut = job.purpose == .data && sealed.bytes.count >= context.settings.cutFrom
+        let isCut =
+            job.purpose == .data && reach(of: job).includesMembers && sealed.bytes.count >= context.settings.cutFrom
         // A chunk stays as it was: snapshots before this one say how it lies.
         let pieces = known.map(\.pieces) ?? (isCut ? context.settings.pieces : nil)
         let isHistory = job.vault.epoch == context.keys.own.epoch
@@ -148,7 +155,7 @@ package final class SealingStage: Sendable {
             plainSize: sealed.plainSize,
             sealedSize: sealed.bytes.count, purpose: job.purpose, recipe: sealed.recipe,
             quorum: pieces?.total ?? copies, createdAt: context.time.now)
-        chunk.pieces = pieces
+        (chunk.pieces, chunk.reach) = (pieces, reach(of: job))
         if let known, try await isStored(known, for: job) {
             // Known by id but not by fingerprint: learnt in a recovery.
             try await context.catalog.prepare([PreparedChunk(chunk: chunk, source: job.source)])
@@ -161,7 +168,7 @@ package final class SealingStage: Sendable {
             progress.update {
                 $0.newChunks += 1
                 $0.newSealedBytes += Int64(sealed.bytes.count)
-                $0.replicasWanted += chunk.quorum
+                if chunk.reach.includesMembers { $0.replicasWanted += chunk.quorum }
             }
         }
         if job.purpose == .metadata { try await context.catalog.keepSealed(sealed.bytes, of: sealed.id) }
@@ -175,7 +182,7 @@ package final class SealingStage: Sendable {
         let content = chunk.purpose == .data ? chunk.plainSize : 0
         let whole = PreparedChunk(chunk: chunk, source: source)
         guard let missing = try await MissingPieces(chunk, in: context.catalog) else {
-            let copies = chunk.quorum - run.replicasInStores
+            let copies = chunk.quorum - run.replicasInStores(within: chunk.reach)
             let peers = copies > 0 ? [Placer.Order(whole: chunk, fresh: sealed, news: whole, copies: copies)] : nil
             let stores = Placer.Order(whole: chunk, fresh: sealed, news: whole)
             return (try await run.upload(chunk.id, content: content, stores: stores, peers: peers), nil)

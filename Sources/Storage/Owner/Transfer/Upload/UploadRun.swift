@@ -7,6 +7,9 @@ import QuloudCore
 /// working target has room for it. It has *finished* once the run is closed and its last chunk is settled. It is *left
 /// out* after an error of its own, or when `StallRule` finds that it makes no progress. The run then goes on without
 /// it, and a later repair gives it what it has missed. The run fails when its last target is left out.
+///
+/// A chunk goes only to the targets within its reach. The others still take a backup's manifest and history, but
+/// cannot keep the run going.
 final class UploadRun: Sendable {
     private let context: OwnerContext
     private let purpose: UploadPurpose
@@ -17,20 +20,24 @@ final class UploadRun: Sendable {
     private let absentStores: [Failure]
     /// Why targets were left out, in that order.
     private let failures = Latest<[(isOfPeers: Bool, error: any Error)]>([])
-    /// How many replicas of the replication factor own stores take.
-    let replicasInStores: Int
+    private let reach: Reach
+    /// The targets within that, by number.
+    private let meant: [Int]
 
     /// - Parameters:
     ///   - memoryMax: of the sealed chunks under way.
+    ///   - reach: of the file content that is to come.
     ///   - delaysOthers: work for other destinations waits for the end of this run.
     ///   - confirmed: told of each batch of replicas whose receipts are on record.
     ///   - concluded: told of each chunk that no target works on any more, with the content that it has secured.
     init(
         _ context: OwnerContext, to targets: [UploadTarget], for purpose: UploadPurpose, memoryMax: Int,
-        delaysOthers: Bool = false, confirmed: @escaping @Sendable (_ replicas: Int, UploadTarget) -> Void,
+        within reach: Reach = .everywhere, delaysOthers: Bool = false,
+        confirmed: @escaping @Sendable (_ replicas: Int, UploadTarget) -> Void,
         concluded: @escaping @Sendable (_ securedBytes: Int) -> Void = { _ in }
     ) async throws {
-        guard !targets.isEmpty else { throw Failure.noStore(context.stores) }
+        let meant = targets.indices.filter { targets[$0].isWithin(reach) }
+        guard !meant.isEmpty else { throw Failure.noStore(context.stores, within: reach) }
         let ledger = UploadLedger(concluded: concluded)
         var placers: [Placer] = []
         for (number, target) in targets.enumerated() {
@@ -48,7 +55,12 @@ final class UploadRun: Sendable {
         self.ledger = ledger
         self.delaysOthers = delaysOthers
         absentStores = context.stores.obstacles
-        replicasInStores = targets.count { !$0.isPeers && $0.countsTowardsQuorum }
+        (self.reach, self.meant) = (reach, meant)
+    }
+
+    /// How many replicas of the replication factor own stores take.
+    func replicasInStores(within reach: Reach) -> Int {
+        placers.count { !$0.target.isPeers && $0.target.countsTowardsQuorum && $0.target.isWithin(reach) }
     }
 
     // MARK: Feeding
@@ -63,7 +75,10 @@ final class UploadRun: Sendable {
         _ chunk: ChunkID, content: Int = 0, stores: Placer.Order? = nil, peers: [Placer.Order]? = nil,
         family: MissingPieces? = nil
     ) async throws -> Bool {
-        let lacking = placers.indices.filter { placers[$0].target.isPeers ? peers != nil : stores != nil }
+        let reach = (family?.whole ?? stores?.chunk ?? peers?.first?.chunk)?.reach ?? .everywhere
+        let lacking = placers.indices.filter {
+            placers[$0].target.isWithin(reach) && (placers[$0].target.isPeers ? peers != nil : stores != nil)
+        }
         guard let open = ledger.begin(chunk, bytes: content, at: Set(lacking)) else { return false }
         for number in open.sorted() {
             let placer = placers[number]
@@ -83,7 +98,7 @@ final class UploadRun: Sendable {
     func joins(_ chunk: ChunkID, bytes: Int) -> Bool { ledger.joins(chunk, bytes: bytes) }
 
     /// The bytes that the slowest working target may have under way.
-    var window: Int { placers.reduce(.max) { min($0, $1.window.value) } }
+    var window: Int { meant.reduce(.max) { min($0, placers[$1].window.value) } }
 
     /// Returns once every chunk so far is settled. Nothing may be uploaded until `resume`.
     func flush() async throws {
@@ -129,7 +144,7 @@ final class UploadRun: Sendable {
         summary.failed = ledger.failed
         if let error = failures.value.first(where: \.isOfPeers)?.error {
             summary.peerProblem = Self.problem(error)
-            summary.fewest = replicasInStores
+            summary.fewest = replicasInStores(within: reach)
         }
         return (value, summary)
     }
@@ -154,7 +169,7 @@ final class UploadRun: Sendable {
                 }
             guard let failure else { throw error }
             failures.update { $0.append((store == nil, failure)) }
-            guard ledger.end(number) < placers.count else { throw failure }
+            guard ledger.end(number) < placers.count, !meant.allSatisfy(ledger.hasEnded) else { throw failure }
             await placer.drop()
         }
     }
@@ -184,7 +199,7 @@ final class UploadRun: Sendable {
         var causes = failures.value.map(\.error)
         if case BackupError.unplaced = error {
             causes.insert(error, at: 0)
-        } else if failures.value.count < placers.count {
+        } else if !meant.allSatisfy(ledger.hasEnded) {
             // No destination is to blame.
             return error
         }

@@ -41,6 +41,7 @@ struct UploadTarget: Sendable {
     }
 
     var isPeers: Bool { store == nil }
+    func isWithin(_ reach: Reach) -> Bool { store.map { reach.includes(store: $0.id) } ?? reach.includesMembers }
     var usesLine: Bool { !limits.isEmpty }
     var countsTowardsQuorum: Bool { isPeers || store?.store.role == .counted }
 }
