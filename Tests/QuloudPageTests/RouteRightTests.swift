@@ -48,7 +48,7 @@ private final class Node: OperationRunner {
         "settings", "sets/add", "sets/edit", "channels/add", "channels/edit", "members/invite", "shares/create",
         "password", "phrase",
         "phrase/verify", "restores/start", "restores/preview", "shares/open", "stores/add", "dumps/connect",
-        "sets/excludes", "undelete",
+        "sets/excludes", "sets/forecast", "undelete",
     ])
     func theTokenGainsNoRights(path: String) async throws {
         #expect(try await status(path, key: Self.token) == 403)

@@ -27,6 +27,34 @@ extension SQLiteOwnerCatalog: LayoutCatalog {
         }
     }
 
+    package func proofs(in stretch: Int, among marks: BitMask) throws(CatalogError) -> [NodeID: ProofCount] {
+        try read { (database) throws(DatabaseError) in
+            let first = Int64(stretch * ChunkStretch.length)
+            var masks: [Int64: UInt64] = [:]
+            for (index, byte) in marks.bytes.enumerated() where byte != 0 {
+                masks[first >> 6 + Int64(index / 8), default: 0] |= UInt64(byte) << UInt64(index % 8 * 8)
+            }
+            let pieces = try database.rows(
+                "SELECT whole, number, length(ids) / 32 FROM pieces WHERE whole >= ?1 AND whole < ?1 + ?2",
+                .integer(first), .integer(ChunkStretch.length)
+            ) { (whole: $0.integer(0), numbers: $0.integer(1)..<$0.integer(1) + $0.integer(2)) }
+            for row in pieces where marks.contains(Int(row.whole - first)) {
+                for number in row.numbers { masks[number >> 6, default: 0] |= 1 << UInt64(number & 63) }
+            }
+            var reader = ReplicaReader(database)
+            var found: [NodeID: ProofCount] = [:]
+            for (block, mask) in masks {
+                for row in try ReplicaRow.all(in: block, database) where row.standing.state.counts {
+                    let count = (row.mask & mask).nonzeroBitCount
+                    guard count > 0 else { continue }
+                    found[try reader.node(row.node), default: ProofCount()].add(
+                        count, row.standing.state, provenAt: row.standing.provenAt)
+                }
+            }
+            return found
+        }
+    }
+
     package func lastSettledNumber() throws(CatalogError) -> Int {
         try first("SELECT settled FROM totals") { $0.int(0) } ?? 0
     }

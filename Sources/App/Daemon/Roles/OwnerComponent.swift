@@ -196,6 +196,7 @@ struct OwnerComponent: Component {
             background: background, board: board, friends: environment.friends, extensions: extensions,
             logger: environment.logger)
         service.rehearsalPorts = RehearsalPorts(directory)
+        service.runLog = RunLog(in: directory.state)
         return service
     }
 

@@ -74,6 +74,14 @@ final class PageAdministration: Administration {
         }
     }
 
+    func set(_ name: String, after change: SettingsChange) async throws -> BackupSet {
+        try await pool.run { [self] in
+            var edit = try ConfigurationEdit(file)
+            try editing.make(change, in: &edit)
+            return try edit.set(formerlyNamed: name, paths)
+        }
+    }
+
     func uploads(after change: SettingsChange, storedBytes: Int64) async throws -> String? {
         try await pool.run { [self] in
             var edit = try ConfigurationEdit(file)

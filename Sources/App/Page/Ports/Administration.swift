@@ -14,6 +14,8 @@ package protocol Administration: Sendable {
     func uploads(after change: SettingsChange, storedBytes: Int64) async throws -> String?
     /// The retention policy of a set as it is, and as the change would make it. Nothing is saved.
     func retention(of set: String, after change: SettingsChange) async throws -> (old: KeepRule, new: KeepRule)
+    /// The set that the change adds or edits, as it would be. Nothing is saved.
+    func set(_ name: String, after change: SettingsChange) async throws -> BackupSet
     func phrase() async throws -> PhraseReport
     func sheet(for owner: OwnerStatus) async throws -> BlankSheet
     /// The words of a phrase as a user has typed it.

@@ -11,6 +11,10 @@ package struct EstimateResult: Sendable, Equatable {
     package var changedBytes: Int64 = 0
     /// Patterns that would decide nothing.
     package var idleExcludes: [[UInt8]] = []
+    /// False if the time ran out before all folders were seen.
+    package var isComplete = true
+
+    package init() {}
 }
 
 /// Tells what a backup would do, and does nothing.
@@ -25,7 +29,10 @@ package struct Estimate: Sendable {
         self.observer = observer
     }
 
-    package func run(_ task: BackupTask) async throws -> EstimateResult {
+    private struct TimeIsUp: Error {}
+
+    package func run(_ task: BackupTask, within limit: Duration? = nil) async throws -> EstimateResult {
+        let end = limit.map { context.time.uptime + $0 }
         let survey = try await BackupSurvey(tree: tree).run(task)
         for missing in survey.unreadable { observer(.note(missing.note)) }
         let exceptions = TreeWalk.Exceptions(
@@ -37,21 +44,27 @@ package struct Estimate: Sendable {
         look.deciding = { pattern, _ in effective.withLock { _ = $0.insert(pattern) } }
         var result = EstimateResult()
         var volumes = VolumeTable()
-        try await look.run { folder, entries in
-            volumes = await volumes.including(entries, in: folder, of: tree)
-            let known = try await context.catalog.cached(entries.map(\.name), in: folder)
-            for entry in entries {
-                if entry.kind == .directory { result.directories += 1 }
-                guard entry.kind == .file else { continue }
-                result.files += 1
-                result.bytes += entry.stamp.size
-                let cached = known[entry.name]
-                guard !exceptions.isUnchanged(entry, in: folder, cached, on: volumes) else { continue }
-                result.changedFiles += 1
-                result.changedBytes += entry.stamp.size
-                let path = PathText.text(TreeWalk.join(folder, entry.name))
-                observer(.note(Note(.fileListed, subject: path, cached == nil ? "new" : "changed")))
+        do {
+            try await look.run { folder, entries in
+                if let end, context.time.uptime > end { throw TimeIsUp() }
+                volumes = await volumes.including(entries, in: folder, of: tree)
+                let known = try await context.catalog.cached(entries.map(\.name), in: folder)
+                for entry in entries {
+                    if entry.kind == .directory { result.directories += 1 }
+                    guard entry.kind == .file else { continue }
+                    result.files += 1
+                    result.bytes += entry.stamp.size
+                    let cached = known[entry.name]
+                    guard !exceptions.isUnchanged(entry, in: folder, cached, on: volumes) else { continue }
+                    result.changedFiles += 1
+                    result.changedBytes += entry.stamp.size
+                    let path = PathText.text(TreeWalk.join(folder, entry.name))
+                    observer(.note(Note(.fileListed, subject: path, cached == nil ? "new" : "changed")))
+                }
             }
+        } catch is TimeIsUp {
+            result.isComplete = false
+            return result
         }
         let used = effective.withLock { $0 }
         result.idleExcludes = exceptions.rules.sources.enumerated().filter { !used.contains($0.offset) }.map(\.element)

@@ -4,7 +4,7 @@ package enum StorageOperations {
         // Backup
         BackupRequest.self, EstimateRequest.self, AcceptRequest.self, PlanRequest.self, ExportRequest.self,
         ImportRequest.self, ImportSnapshotRequest.self, ImportMarksRequest.self, UnprotectedImportsRequest.self,
-        FailedFilesRequest.self, ExcludePreviewRequest.self,
+        FailedFilesRequest.self, ExcludePreviewRequest.self, BackupRunsRequest.self, SetForecastRequest.self,
         // Restore
         RestoreRequest.self, FilteredRestoreRequest.self, OverwriteRequest.self, RestorePreviewRequest.self,
         ListRequest.self,

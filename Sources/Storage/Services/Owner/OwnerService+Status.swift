@@ -50,6 +50,7 @@ extension OwnerService {
         if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }
         status.awaitedSources = try await awaitedSources()
         status.doubtLosses(try await uncheckedData())
+        status.copies = try await copies(in: status, without: unreachable)
         status.witnessing = try await witnessing()
         status.fullHolders = try await fullHolders()
         status.logProblem = try await custodyProblem()

@@ -10,7 +10,7 @@ extension OwnerService {
     func tellingOfBackup(_ set: String, _ work: () async throws -> BackupReport) async throws -> BackupReport {
         let name = set.isEmpty ? "backup" : "backup of \(set)"
         do {
-            let report = try await work()
+            let report = try await recordingRun(of: set, work)
             let outcome = await describe(report)
             logger.tell(
                 .backupFinished, "\(name) \(outcome)",

@@ -21,6 +21,7 @@ package struct OwnerService: Sendable {
     package private(set) var plan: OwnerSchedule.Plan
     /// nil where no recovery can be rehearsed.
     package var rehearsalPorts: RehearsalPorts?
+    package var runLog = RunLog()
     let rehearsing = RehearsalTurn()
     let turnstile = Turnstile()
     let stop = BackupStop()
@@ -28,6 +29,7 @@ package struct OwnerService: Sendable {
     package let sources = SourceWatch()
     /// The state of the catalog when space was last sought for a store that cannot catch up.
     let freeingAttempts = Latest<[NodeID: FreeingAttempt]>([:])
+    let copyMemory = CopyMemory()
     let witnesses = WitnessWatch()
     let friends: FriendBook
     private(set) var redundancy: RedundancyWatch

@@ -111,6 +111,8 @@ package struct OwnerStatus: Codable, Sendable, Equatable {
     package var nextAudit: Int64?
     package var holders: [Holder]
     package var sets: [SetReport] = []
+    /// What each destination has of each set; nil without sets.
+    package var copies: [SetCopies]?
     package var drills: [Drill] = []
     /// Audits and drills that could not finish; nil if there are none.
     package var failedChecks: [FailedCheck]?

@@ -147,6 +147,11 @@ extension MountedCatalog: LayoutCatalog {
         return try await inner.layouts(in: stretch, among: marks)
     }
 
+    func proofs(in stretch: Int, among marks: BitMask) async throws(CatalogError) -> [NodeID: ProofCount] {
+        try await look()
+        return try await inner.proofs(in: stretch, among: marks)
+    }
+
     func lastSettledNumber() async throws(CatalogError) -> Int {
         try await look()
         return try await inner.lastSettledNumber()

@@ -3,6 +3,7 @@ package import QuloudCore
 /// The contract of `LayoutCatalog`, and the order of walks, rule by rule.
 package enum LayoutCatalogConformance: String, ConformanceRule {
     case everyChangeOfLayoutShows, talliesGoWithTheirChunks, walksFollowTheUploadAndOutliveAPrune
+    case proofsAreCountedAmongTheMarks
 
     /// Checks this rule against a fresh catalog. Throws `ConformanceFailure`, or whatever the catalog throws.
     package func check(_ make: @Sendable () async throws -> PortUnderTest<any OwnerCatalog>) async throws {
@@ -13,6 +14,7 @@ package enum LayoutCatalogConformance: String, ConformanceRule {
         case .everyChangeOfLayoutShows: try await checkChanges(subject.port)
         case .talliesGoWithTheirChunks: try await checkTallies(subject)
         case .walksFollowTheUploadAndOutliveAPrune: try await checkWalks(subject.port)
+        case .proofsAreCountedAmongTheMarks: try await checkProofs(subject.port)
         }
     }
 
@@ -57,6 +59,20 @@ package enum LayoutCatalogConformance: String, ConformanceRule {
         try require(
             try await catalog.layouts(in: 0, among: BitMask(number)), is: [layout: Int64(Self.chunks[0].sealedSize)],
             "one")
+    }
+
+    private func checkProofs(_ catalog: any OwnerCatalog) async throws {
+        let (early, late) = (Timestamp(seconds: 200), Timestamp(seconds: 300))
+        let verbs: [Int: ReplicaChange.Verb] = [
+            3: .prove(at: early, next: late), 70: .prove(at: late, next: late), 71: .suspect(at: late, next: late),
+            72: .lose(.admitted, at: late), 100: .prove(at: Timestamp(seconds: 400), next: late),
+        ]
+        try await catalog.apply(verbs.map { ReplicaChange(Self.replica(Self.chunks[$0], at: 5), $1) })
+        let numbers = try await catalog.numbers(of: [3, 70, 71, 72, 149].map { Self.chunks[$0].id }).values
+        let found = try await catalog.proofs(in: 0, among: BitMask(numbers))
+        try require(Array(found.keys), is: [.numbered(5)], "the nodes")
+        try require(found.values.flatMap { [$0.proved, $0.unproved] }, is: [2, 2], "the counts")
+        try require(found.values.map(\.times), is: [early...late], "the times of the proofs")
     }
 
     private func checkTallies(_ subject: PortUnderTest<any OwnerCatalog>) async throws {

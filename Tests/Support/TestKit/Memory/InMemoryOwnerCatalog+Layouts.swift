@@ -27,6 +27,19 @@ extension InMemoryOwnerCatalog: LayoutCatalog {
         }
     }
 
+    package func proofs(in stretch: Int, among marks: BitMask) async throws(CatalogError) -> [NodeID: ProofCount] {
+        state.withLock { state in
+            var found: [NodeID: ProofCount] = [:]
+            for (id, number) in state.numbers where number / ChunkStretch.length == stretch {
+                guard marks.contains(number % ChunkStretch.length), state.chunks[id] != nil else { continue }
+                for replica in ([id] + (state.pieces[id] ?? [])).flatMap(state.counting) {
+                    found[replica.node, default: ProofCount()].add(1, replica.state, provenAt: replica.provenAt)
+                }
+            }
+            return found
+        }
+    }
+
     package func lastSettledNumber() async throws(CatalogError) -> Int { state.withLock(\.settled) }
 
     package func tallies(_ ids: [ChunkID]) async throws(CatalogError) -> [ChunkID: [UInt8]] {

@@ -11,6 +11,7 @@ struct AddSetCommand: Command {
     var name: String
     var paths: [String]
     var settings: KeySettings
+    var isDry = false
 
     static let usualSchedule = "daily 02:30"
 
@@ -20,7 +21,7 @@ struct AddSetCommand: Command {
         _ = try session.existing(settings.words["exclude_file"] ?? [])
         settings.words["schedule"] = settings.words["schedule"] ?? [Self.usualSchedule]
         let values = try settings.toml(for: ConfigurationKey.backupKeys, session)
-        let edited = try await session.edit { edit in
+        func change(_ edit: inout ConfigurationEdit) throws {
             guard try !edit.before(session.paths).backups.contains(where: { $0.name == name }) else {
                 throw UsageError(
                     "a backup set named \(name) already exists",
@@ -28,7 +29,8 @@ struct AddSetCommand: Command {
             }
             edit.append(values)
         }
-        try session.show(name, "added", edited)
+        guard try await session.forecast(ofSet: name, isDry: isDry, after: change) else { return }
+        try session.show(name, "added", try await session.edit(change))
     }
 }
 
@@ -41,9 +43,11 @@ struct EditSetCommand: Command {
     var removedPaths: [String]
     var removedExcludes: [String]
     var unset: [String] = []
+    var isDry: Bool
 
     init(_ name: String, _ settings: KeySettings, _ arguments: Arguments) throws(UsageError) {
         (self.name, self.settings) = (name, settings)
+        isDry = arguments.flag("dry-run")
         addedPaths = try KeySettings.texts(arguments.values("add-path"))
         removedPaths = try KeySettings.texts(arguments.values("remove-path"))
         removedExcludes = try KeySettings.texts(arguments.values("remove-exclude"))
@@ -57,7 +61,7 @@ struct EditSetCommand: Command {
 
     func run(_ session: Session) async throws {
         _ = try session.existing(settings.words["exclude_file"] ?? [])
-        let edited = try await session.edit { edit in
+        func change(_ edit: inout ConfigurationEdit) throws {
             let sets = try edit.before(session.paths).backups
             let index = try sets.index(named: name)
             for key in ConfigurationKey.backupKeys where unset.contains(key.name) {
@@ -67,6 +71,8 @@ struct EditSetCommand: Command {
                 try edit.set(key, at: index, to: toml)
             }
         }
+        guard try await session.forecast(ofSet: name, isDry: isDry, after: change) else { return }
+        let edited = try await session.edit(change)
         try session.show(name, "changed", edited)
     }
 

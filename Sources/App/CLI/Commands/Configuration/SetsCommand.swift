@@ -18,7 +18,7 @@ struct SetsCommand: Command {
             Option("schedule", value: "WHEN"),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude-file", value: "FILE", isRaw: true), Option("tag", value: "WORD", isRepeatable: true),
-            Option("dump", value: "URL", isRepeatable: true), KeySettings.option,
+            Option("dump", value: "URL", isRepeatable: true), KeySettings.option, Option("dry-run", letter: "n"),
         ] + RetentionOptions.options
 
     static let definition = CommandDefinition(
@@ -47,6 +47,7 @@ struct SetsCommand: Command {
                                   mariadb://backup@db.example/wiki; may be repeated, and replaces PATH
             \(RetentionOptions.help)
               --option KEY=VALUE, -o   set any other key of [[backup]]; see `quloud config example`
+              --dry-run, -n       only show how much would go to each destination, and whether it fits
 
             Options for edit:
               --add-path PATH     add a folder or file; may be repeated
@@ -87,7 +88,7 @@ struct SetsCommand: Command {
         if action == "edit" { return try EditSetCommand(name, settings, arguments) }
         let first = settings.words["dumps"] == nil ? [try arguments.nextPath("PATH")] : []
         let paths = try KeySettings.texts(first + arguments.paths("PATH"))
-        return AddSetCommand(name: name, paths: paths, settings: settings)
+        return AddSetCommand(name: name, paths: paths, settings: settings, isDry: arguments.flag("dry-run"))
     }
 
     func run(_ session: Session) async throws {
@@ -99,6 +100,7 @@ struct SetsCommand: Command {
         for set in sets {
             table.add([set.name, set.schedule ?? "manual", set.keep ?? "all", set.paths.joined(separator: ", ")])
         }
-        session.output.list(sets, text: table.text)
+        let copies = await session.copiesOfSets()
+        session.output.list(sets, text: ([table.text] + copies).joined(separator: "\n\n"))
     }
 }

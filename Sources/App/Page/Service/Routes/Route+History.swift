@@ -5,6 +5,7 @@ extension Route {
     /// The snapshots of a set, and what becomes of them.
     static let history: [Route] = [
         .get("failed-files") { try await $0.report(FailedFilesRequest(set: try $0.parameter("set"))) },
+        .get("runs") { try await $0.report(BackupRunsRequest(set: try $0.parameter("set"))) },
         .post("pin", .session) { call in
             let body = try call.body(Snapshots.self)
             // The next backup may forget a snapshot that has lost its pin.

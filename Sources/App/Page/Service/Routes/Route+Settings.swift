@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudPresentation
 import QuloudServices
 
 extension Route {
@@ -11,6 +12,7 @@ extension Route {
         .post("sets/edit", .session) { try await apply($0) { .editSet(try $0.named(), $0.values ?? [:]) } },
         .post("sets/remove", .session) { try await apply($0) { .removeSet(try $0.named()) } },
         .post("sets/preview", .session, preview),
+        .post("sets/forecast", .session, forecast),
         .post("sets/excludes", .session) { call in
             struct Body: Decodable { let paths: [String], patterns: [String], ignoresCase: Bool? }
             let body = try call.body(Body.self)
@@ -100,6 +102,16 @@ extension Route {
         try await requireHolders(for: edit.values ?? [:], call)
         let stored = try await call.perform(StatusRequest()).owner?.sealedBytes ?? 0
         return .json(Preview(uploads: try await call.administration.uploads(after: change, storedBytes: stored)))
+    }
+
+    /// How much would go where after an edit, or for a new set.
+    private static func forecast(_ call: Call) async throws -> HTTPResponse {
+        let edit = try call.body(Edit.self)
+        let (name, values) = (try edit.named(), edit.values ?? [:])
+        let isNew = try await !call.administration.settings().sets.contains { $0.name == name }
+        let set = try await call.administration.set(name, after: isNew ? .addSet(name, values) : .editSet(name, values))
+        let now = Timestamp(milliseconds: TimeText.current.now)
+        return try await call.report(SetForecastRequest(set, formerName: name, within: .seconds(15), now: now))
     }
 
     /// Which snapshots of a set its policy would keep after an edit. A new set adopts those that have its name.

@@ -78,6 +78,10 @@ package protocol LayoutCatalog: Sendable {
     /// Sealed bytes by layout, of the chunks at these positions in a stretch. Numbers of pieces, or of nothing, add nothing.
     func layouts(in stretch: Int, among marks: BitMask) async throws(CatalogError) -> [ChunkLayout: Int64]
 
+    /// What each node has proved of its counting replicas of the chunks at these positions in a stretch, and of their
+    /// pieces. A proof does not change the stretch's version.
+    func proofs(in stretch: Int, among marks: BitMask) async throws(CatalogError) -> [NodeID: ProofCount]
+
     /// The last chunk number when the newest snapshot was added.
     func lastSettledNumber() async throws(CatalogError) -> Int
 

@@ -6,7 +6,7 @@ import QuloudCrypto
 struct SnapshotTally: Sendable, Equatable {
     /// The manifest whose chunks these are, or a hash of several; nil if they have to be gathered again.
     private var root: ChunkID?
-    private var content = LayoutTally()
+    private(set) var content = LayoutTally()
     private var manifest = LayoutTally()
     private var databases: [TreePath: LayoutTally] = [:]
 
@@ -15,23 +15,46 @@ struct SnapshotTally: Sendable, Equatable {
     static func census(
         of snapshots: [Snapshot], in context: OwnerContext, _ holders: HolderStates
     ) async throws -> SnapshotCensus {
-        let (catalog, id) = (context.catalog, id(of: snapshots))
-        let stored = try await catalog.tallies([id])[id].flatMap { try? SnapshotTally(encoded: $0) } ?? SnapshotTally()
+        let stored = try await stored(for: snapshots, in: context)
         var tally = stored
+        try await tally.count(snapshots, in: context)
+        // A full disk must not keep status from answering.
+        if tally != stored { try? await context.catalog.keep(tallies: [id(of: snapshots): tally.encoded]) }
+        return tally.census(holders)
+    }
+
+    /// The tally of their series, as it was last counted.
+    static func stored(for snapshots: [Snapshot], in context: OwnerContext) async throws -> SnapshotTally {
+        let id = id(of: snapshots)
+        return try await context.catalog.tallies([id])[id].flatMap { try? SnapshotTally(encoded: $0) }
+            ?? SnapshotTally()
+    }
+
+    /// Makes it the tally of these snapshots. Only the stretches in which they differ from the last ones are counted.
+    mutating func count(_ snapshots: [Snapshot], in context: OwnerContext) async throws {
+        let catalog = context.catalog
         if !snapshots.isEmpty {
-            try await tally.follow(snapshots, in: context)
+            try await follow(snapshots, in: context)
         } else {
-            tally.content.follow(ChunkSet(upTo: try await catalog.lastSettledNumber()))
+            content.follow(ChunkSet(upTo: try await catalog.lastSettledNumber()))
         }
         let versions = try await catalog.stretchVersions()
-        try await tally.content.update(to: versions, in: catalog)
-        try await tally.manifest.update(to: versions, in: catalog)
-        for path in tally.databases.keys.sorted() { try await tally.databases[path]?.update(to: versions, in: catalog) }
-        // A full disk must not keep status from answering.
-        if tally != stored { try? await catalog.keep(tallies: [id: tally.encoded]) }
-        return SnapshotCensus(
-            content: tally.content.census(holders), manifest: tally.manifest.census(holders),
-            databases: tally.databases.mapValues { $0.census(holders) })
+        try await content.update(to: versions, in: catalog)
+        try await manifest.update(to: versions, in: catalog)
+        for path in databases.keys.sorted() { try await databases[path]?.update(to: versions, in: catalog) }
+    }
+
+    func census(_ holders: HolderStates) -> SnapshotCensus {
+        SnapshotCensus(
+            content: content.census(holders), manifest: manifest.census(holders),
+            databases: databases.mapValues { $0.census(holders) })
+    }
+
+    /// Those of the content and of the manifest.
+    var chunks: ChunkSet {
+        var all = content.chunks
+        all.formUnion(manifest.chunks)
+        return all
     }
 
     private static func id(of snapshots: [Snapshot]) -> ChunkID {

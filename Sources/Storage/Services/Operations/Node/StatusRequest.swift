@@ -24,7 +24,7 @@ package struct StatusRequest: Operation {
                 && !service.context.settings.readsOnly
             let isChecked = isAsking ? try await service.hasCheckedHolders() : true
             owner = try await service.status(without: service.unreachableHolders(from: machine, of: node))
-            if !isChecked { owner?.isUnchecked = true }
+            if !isChecked { owner?.markUnchecked() }
             owner?.holders.name(by: node.friends, isStranger: service.context.isStranger)
             owner?.fullHolders.name(by: node.friends, isStranger: service.context.isStranger)
         }
