@@ -27,6 +27,12 @@ static const struct {
     {"compare.js", (text){
 #embed "../Page/Assets/compare.js" suffix(, 0)
     }},
+    {"copies.js", (text){
+#embed "../Page/Assets/copies.js" suffix(, 0)
+    }},
+    {"destinations.js", (text){
+#embed "../Page/Assets/destinations.js" suffix(, 0)
+    }},
     {"dialogs.js", (text){
 #embed "../Page/Assets/dialogs.js" suffix(, 0)
     }},
@@ -86,6 +92,9 @@ static const struct {
     }},
     {"rooms.js", (text){
 #embed "../Page/Assets/rooms.js" suffix(, 0)
+    }},
+    {"runs.js", (text){
+#embed "../Page/Assets/runs.js" suffix(, 0)
     }},
     {"saving.js", (text){
 #embed "../Page/Assets/saving.js" suffix(, 0)

@@ -2,11 +2,14 @@
 import { databasesAndLogs, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { growthChart } from "./charts.js";
+import { copiesCard, destinationName } from "./copies.js";
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, problemBox, quiet, row, table } from "./dom.js";
+import { hasNetwork } from "./features.js";
 import { backUpButton } from "./findings.js";
 import { ago, bytes, count, date, relative } from "./format.js";
 import { emptyState, icon } from "./icons.js";
+import { failedFilesTable, runsCard } from "./runs.js";
 import { access, afterJobs, later, live, overview, redraw } from "./state.js";
 
 /** @type {(set: SetState) => Safety | undefined} */
@@ -24,6 +27,7 @@ function stateBadge(set) {
   if (safety?.isUnchecked) return badge("attention", "Not checked");
   if (safety && !safety.isRestorable) return badge("loss", "Cannot be restored now");
   if (set.missed || safety?.shrunk.length) return badge("attention", "Files missing");
+  if (set.isSuspended) return badge(isFlagged ? "attention" : "note", "Suspended");
   if (overview.status.owner?.isUnchecked) return badge("note", "Not checked yet");
   return isFlagged || !safety?.survivesMachineLoss ? badge("attention", "Needs attention") : badge("good", "Restorable");
 }
@@ -31,11 +35,14 @@ function stateBadge(set) {
 /** @type {(set: SetState) => HTMLElement} */
 function setFacts(set) {
   const [{ now }, spare] = [overview, safetyOf(set)?.spareHolders];
+  const copies = overview.status.owner?.copies?.find((one) => one.set === set.name)?.destinations ?? [];
+  const places = copies.filter((copy) => copy.state !== "excluded").map((copy) => destinationName(copy.destination));
   return facts([
     ["Last backup", !set.lastAt ? "never" : ago(set.lastAt, now)],
-    ["Next", set.isRunning ? "running" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
+    ["Next", set.isRunning ? "running" : set.isSuspended ? "suspended" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
-    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, "holder")}` : "this machine"],
+    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, hasNetwork() ? "holder" : "store")}` : "this machine"],
+    places.length > 0 && ["Goes to", places.join(", ")],
     [`Schedule (${overview.timeZone})`, set.schedule ?? "none"],
     ["Keeps", set.keeps ?? "all snapshots"],
   ]);
@@ -68,17 +75,14 @@ export function backupsView() {
 
 /** @type {(name: string) => Promise<Child>} */
 async function failedFiles(name) {
-  /** @type {{ files: { path: string, reason: string }[], unlisted: number }} */
-  const { files, unlisted } = await get("failed-files", { set: name });
-  return [
-    files.length ? table(["File", "Reason"], files.map((file) => [file.path, file.reason])) : quiet("The next backup will list them."),
-    unlisted > 0 && quiet(`${count(unlisted, "more file")} failed, too.`),
-  ];
+  /** @type {FailedFiles} */
+  const report = await get("failed-files", { set: name });
+  return report.files.length ? failedFilesTable(report) : quiet("The next backup will list them.");
 }
 
 /** @type {(snapshot: Snapshot) => Promise<void>} */
 async function forget({ id, createdAt, files }) {
-  const text = `The snapshot of ${date(createdAt)} has ${count(files, "file")}. Those that are in no other snapshot will be deleted from your holders.`;
+  const text = `The snapshot of ${date(createdAt)} has ${count(files, "file")}. Those that are in no other snapshot will be deleted from your backups.`;
   /** @type {Outcome} */
   const outcome = await ask("Forget this snapshot?", h("p", {}, text), "Forget", () => act("forget", { snapshots: [id] }));
   if (outcome.problem) showOutcome("Forgotten", outcome);
@@ -127,14 +131,16 @@ export function setView(query) {
   const sets = () => overview.status.owner?.sets ?? [];
   const current = () => sets().find((set) => set.name === name);
   const edit = name !== null && current() && h("a.button", { href: address("backups/edit", { name }) }, "Edit");
-  let known = current()?.lastAt;
+  const lastRun = () => [current()?.lastAt, current()?.problem].join();
+  let known = lastRun();
   return [
     heading(name ?? "Other snapshots", !name && "Made with the backup command, or by sets that were removed.", name !== null && current() && backUpButton(name), edit),
     live(() => {
       const set = current();
-      if (set?.lastAt !== known) setTimeout(redraw);
-      known = set?.lastAt;
-      return set && [workCard((title) => title.endsWith(` ${set.name}`)), h("section.card", {}, h("div", {}, stateBadge(set)), set.problem && problemBox({ message: set.problem, hint: "" }), setFacts(set))];
+      if (lastRun() !== known) setTimeout(redraw);
+      known = lastRun();
+      return set && [workCard((title) => title.endsWith(` ${set.name}`)), h("section.card", {}, h("div", {}, stateBadge(set)), set.problem && problemBox({ message: set.problem, hint: "" }), setFacts(set)),
+        copiesCard(set.name)];
     }),
     name && current()?.missed && card("Files that the last backup could not save", later(() => failedFiles(name))),
     live(() => workCard((title) => title === "Undelete")),
@@ -143,6 +149,7 @@ export function setView(query) {
       const all = await Promise.all([get("snapshots"), get("forgotten")]);
       const [own, gone] = all.map((list) => list.filter((one) => (name ? one.set === name : !sets().some((set) => set.name === one.set))));
       return [
+        name && current() && await runsCard(name, own),
         name && own.length > 1 && card("Growth", growthChart(own)),
         own.length ? card("History", history(own)) : emptyState("restore", "No snapshots yet", "Each backup adds one here."), forgotten(gone),
       ];

@@ -32,6 +32,24 @@ export function growthChart(snapshots) {
     h("div.ends", {}, h("span", {}, when(first.createdAt)), h("span", {}, when(last.createdAt))));
 }
 
+/**
+ * A bar for each run, as high as what it added. Each is a button that opens the run.
+ * @type {(bars: { time: number, tone: Tone, text: string, size?: number, open: () => unknown }[], keys: [Tone, string][]) => HTMLElement}
+ */
+export function runChart(bars, keys) {
+  const top = bars.reduce((most, one) => Math.max(most, one.size ?? 0), 0);
+  const buttons = bars.map(({ time, tone, text, size, open }) => {
+    const label = `${text}, ${date(time)}${size === undefined ? "" : `: ${bytes(size)} added`}`;
+    const bar = h(size === undefined ? "span.sizeless" : "span");
+    if (size !== undefined) bar.style.height = `${(100 * size) / (top || 1)}%`;
+    return h(`button.${tone}`, { type: "button", title: label, "aria-label": label, onclick: open }, bar);
+  });
+  return h("figure.growth", {},
+    h("div.scale", {}, [top, top / 2, 0].map((value) => h("span", {}, top > 0 && bytes(value)))), h("div.runs", {}, buttons),
+    h("div.ends", {}, h("span", {}, date(bars[0].time)), bars.length > 1 && h("span", {}, date(bars[bars.length - 1].time))),
+    h("p.legend", {}, keys.filter(([tone]) => bars.some((bar) => bar.tone === tone)).map(([tone, label]) => h("span", {}, h(`i.${tone}`), label))));
+}
+
 /** @type {(record: Day) => string} */
 function dayTone({ proofs, failures, presence }) {
   if (failures > 0) return "loss";

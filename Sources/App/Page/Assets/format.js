@@ -70,6 +70,13 @@ export function ago(time, now) {
   return time > now + 120_000 ? "at an unknown time" : relative(Math.min(time, now), now);
 }
 
+/** @type {(seconds: number) => string} */
+export function duration(seconds) {
+  if (seconds < 1) return "under a second";
+  const [size, unit] = seconds < 90 ? [1, "second"] : seconds < 5400 ? [60, "minute"] : seconds < 129_600 ? [3600, "hour"] : [86_400, "day"];
+  return count(Math.round(seconds / size), unit);
+}
+
 /** @type {(friend: Friend) => string} */
 export function friendName(friend) {
   return friend.name ?? (friend.label || friend.node.slice(0, 12));

@@ -1,9 +1,11 @@
 // Is everything safe, and what is to be done?
 import { recentEvents, workCard } from "./activity.js";
 import { get } from "./api.js";
+import { copiesCard } from "./copies.js";
 import { button, show, start } from "./dialogs.js";
 import { addStoreButtons } from "./disks.js";
 import { address, advice, card, h, more, notice, quiet, row, table } from "./dom.js";
+import { hasNetwork } from "./features.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, destinationState, friendName } from "./format.js";
 import { icon } from "./icons.js";
@@ -54,24 +56,26 @@ function figures() {
   /** @type {(view: string, title: string, figure: string, text: string) => HTMLElement} */
   const tile = (view, title, figure, text) => h("a.card.tile", { href: address(view) }, h("span.quiet", {}, title), h("b", {}, figure), h("span.quiet", {}, text));
   const offline = friends.filter((friend) => friend.silentSeconds !== undefined).length;
+  // The tables above say all that there is to say of stores alone.
+  if (!hasNetwork() && owner?.copies) return null;
   return h("div.tiles", {},
     owner && tile("backups", "Your backups", bytes(owner.sealedBytes), `${count(owner.snapshots, "snapshot")}, ${count(owner.sets.length, "set")}`),
-    tile("friends", "Members", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
-    holder && tile("friends", "Stored for members", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
+    hasNetwork() && tile("friends", "Members", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
+    hasNetwork() && holder && tile("friends", "Stored for members", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
     holder?.bucket && tile("friends", "Bucket reads this month", bytes(holder.bucket.auditedBytes + holder.bucket.scrubbedBytes),
       `audits and scrubs of ${holder.bucket.address}${holder.bucket.limitBytes ? `; limit ${bytes(holder.bucket.limitBytes)}` : ""}`));
 }
 
 /** @type {(store: OwnStore) => string} */
-function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, lackingChunks, staleSince, rehearsalFailedAt, isAhead, hasNoSnapshot }) {
+function storeState({ state, destination, problem, isCurrent, isReadOnly, currentAt, mayUnplug, staleSince, rehearsalFailedAt, isAhead, hasNoSnapshot }) {
   if (destination?.cause) return `${destinationState(destination)}: ${destination.cause}`;
   if (problem) return "Needs attention";
   if (isReadOnly) return "Only read";
-  if (isAhead) return "Has backups that this machine's catalog lacks";
+  if (isAhead) return "Has backups that this machine does not know";
   const stale = rehearsalFailedAt ? "failed its rehearsal" : staleSince && (staleSince > overview.now ? "last backup at an unknown time" : `no backup since ${date(staleSince)}`);
-  const age = isCurrent ? stale || (hasNoSnapshot ? "no snapshot yet" : "up to date") : currentAt ? `as of ${date(currentAt)}` : "no complete replica yet";
+  const age = isCurrent ? stale || (hasNoSnapshot ? "no snapshot yet" : "up to date") : currentAt ? `as of ${date(currentAt)}` : "no whole copy yet";
   if (state === "unplugged" || state === "ejected") return `${state === "ejected" ? "Ejected" : "Unplugged"}; ${age}`;
-  if (!isCurrent) return `Catching up; ${count(lackingChunks, "chunk")} to go`;
+  if (!isCurrent) return "Catching up";
   return `${stale ? `Caught up, but ${stale}` : hasNoSnapshot ? "No snapshot yet" : "Up to date"}${mayUnplug ? "; can be unmounted" : ""}`;
 }
 
@@ -121,5 +125,5 @@ function whatIf() {
 /** @type {LoadingView} */
 export async function overviewView() {
   isSilent = access.isSignedIn && (await loadSettings().catch(() => null))?.channels.length === 0;
-  return [live(() => [summary(), workCard(), figures(), ownStores(), recoveryCard(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
+  return [live(() => [summary(), workCard(), copiesCard(), ownStores(), figures(), recoveryCard(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
 }

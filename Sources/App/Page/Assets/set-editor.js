@@ -1,5 +1,6 @@
 // Adds and changes a backup set.
 import { get, post, problemOf } from "./api.js";
+import { destinationFields } from "./destinations.js";
 import { ask, button } from "./dialogs.js";
 import { address, badge, card, fill, h, heading, more, notice, problemBox, quiet, row } from "./dom.js";
 import { baseName, count, date, lines } from "./format.js";
@@ -21,9 +22,11 @@ const DAYS = ["daily", "weekdays", "monday", "tuesday", "wednesday", "thursday",
 const DEFAULTS = {
   ...Object.fromEntries(KEEP.map((key) => [`keep.${key}`, ["0"]])), "keep.within": ["0s"], quorum: ["0"], vault: ["default"],
   exclude_caches: ["false"], one_file_system: ["false"], exclude_larger_than: ["0 B"],
-  exclude_ignore_case: ["false"], btrfs_snapshot: ["false"], ignore_inode: ["false"],
+  exclude_ignore_case: ["false"], btrfs_snapshot: ["false"], ignore_inode: ["false"], suspended: ["false"],
 };
-const FLAGS = ["exclude_caches", "one_file_system", "exclude_ignore_case", "btrfs_snapshot", "ignore_inode"];
+const FLAGS = ["exclude_caches", "one_file_system", "exclude_ignore_case", "btrfs_snapshot", "ignore_inode", "suspended"];
+/** The keys that decide how much is stored. */
+const SIZING = /^(paths|dumps|exclude.*|one_file_system|ignore_inode|quorum|pieces|vault)$/;
 const SUGGESTED = { exclude_ignore_case: ["true"], schedule: ["daily 02:30"], "keep.within": ["7d"], "keep.daily": ["7"], "keep.weekly": ["4"], "keep.monthly": ["12"] };
 
 /** @type {(paths: string[], nameField: HTMLInputElement | null) => Child} */
@@ -105,18 +108,23 @@ async function retentionPreview(name, values) {
     more("Which ones", h("ul.list.scroll", { tabindex: 0 }, items)));
 }
 
-/** @type {(old: Values, vaults: Vault[]) => Child} */
-function redundancyFields(old, vaults) {
+/** @type {(old: Values) => Child} */
+function redundancyFields(old) {
   const usual = overview.status.owner?.quorum ?? 1;
   const copies = [1, 2, 3, 4, 5, 6, 7, 8].filter((number) => number > usual || String(number) === old.quorum[0]).map(String);
-  const names = new Set([old.vault[0], "default", ...vaults.map((vault) => vault.name)]);
   return [
     select("Replicas", "quorum", [["0", `As in Settings (${usual})`], ...copies.map((number) => [number])], old.quorum[0],
       `Each is on a different machine. The network has ${count(overview.friends.length, "other member")}.`),
-    more("Erasure coding and vault", h("div.columns", {},
-      input("Erasure coding", "pieces", { value: old.pieces?.[0], placeholder: "As in Settings" }, "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. “none” stores full replicas."),
-      select("Vault", "vault", [...names].map((name) => [name]), old.vault[0], "Whose keys encrypt this set. After a change, the whole set is uploaded again."))),
+    more("Advanced", input("Erasure coding", "pieces", { value: old.pieces?.[0], placeholder: "As in Settings" },
+      "“2 of 4” stores pieces on 4 machines, of which any 2 suffice. “none” stores full replicas.")),
   ];
+}
+
+/** @type {(old: Values, vaults: Vault[]) => Child} */
+function vaultCard(old, vaults) {
+  const names = [...new Set([old.vault[0], "default", ...vaults.map((vault) => vault.name)])];
+  return names.length > 1 && card("Encryption",
+    select("Vault", "vault", names.map((name) => [name]), old.vault[0], "Whose keys encrypt this set. After a change, the whole set is uploaded again."));
 }
 
 /** @type {(name: string, settings: Settings) => HTMLElement} */
@@ -125,6 +133,13 @@ function removeButton(name, settings) {
     await ask(`Remove ${name}?`, h("p", {}, "Its folders will not be backed up any more. Its snapshots stay."), "Remove", () => save("sets/remove", { name }, settings));
     location.hash = address("backups");
   }, { class: "danger" });
+}
+
+/** @type {(settings: Settings) => string} */
+function freeName(settings) {
+  let name = "new-set";
+  for (let number = 2; settings.sets.some((set) => set.name === name); number++) name = `new-set-${number}`;
+  return name;
 }
 
 /** @type {LoadingView} */
@@ -144,7 +159,10 @@ export async function setEditor(query) {
     flag("From a btrfs snapshot", "btrfs_snapshot", "Freezes the folders for each backup, so that files that are in use fit together."),
     flag("Ignore inode numbers", "ignore_inode", "For pools such as mergerfs, where they change although the files do not."));
   reading.toggleAttribute("open", ["btrfs_snapshot", "ignore_inode"].some(shown));
-  const nameField = !set && input("Name", "name", { required: true }, "It cannot be changed later.");
+  const nameField = input("Name", "name", { required: true, value: set?.name }, set && "Its snapshots get the new name too.");
+  const destinations = destinationFields(old.to ?? []);
+  // Hidden fields keep their values, so a set that returns to the members has its redundancy still.
+  const redundancy = card("Redundancy", redundancyFields(old));
   const [preview, matches] = [h("div", { role: "status" }), h("div.stack", { role: "status" })];
   const keep = h("div.stack", {}, quiet("How many snapshots to keep, besides pinned ones. “All within” takes a time, such as 14d. Leave all empty to keep everything."), h("div.columns.narrow", {},
     KEEP.map((key) => input(key === "last" ? "Newest" : key[0].toUpperCase() + key.slice(1), `keep.${key}`, { type: "number", min: 0, value: shown(`keep.${key}`) })),
@@ -156,16 +174,18 @@ export async function setEditor(query) {
   filters.toggleAttribute("open", ["exclude_larger_than", "exclude_caches", "one_file_system"].some(shown));
   const element = form([
     set?.hasCommands && notice("note", `This set runs shell commands before or after each backup. They can be changed only in ${settings.file}.`),
-    card("Folders", [folderList(paths, nameField ? nameField.querySelector("input") : null), nameField, reading]),
+    card("Folders", [folderList(paths, nameField.querySelector("input")), nameField, reading]),
     card("Databases", databaseList(dumps, settings.user)),
-    card("Schedule", scheduleFields(old.schedule[0] ?? "")),
+    card("Schedule", [scheduleFields(old.schedule[0] ?? ""),
+      set && flag("Suspend this set", "suspended", "No scheduled backup runs until you clear this. Its snapshots are kept and checked.")]),
     card("Leave out", [
       textArea("Patterns, one per line", "excludes", (old.excludes ?? []).join("\n"), {}, "As in a .gitignore file, such as *.tmp or node_modules/"),
       flag("Ignore upper and lower case", "exclude_ignore_case"), matches, filters]),
-    card("Retention", keep), card("Redundancy", redundancyFields(old, vaults)),
+    card("Retention", keep), card("Destinations", destinations.element), redundancy, vaultCard(old, vaults),
   ], "Save", async (answers) => {
     if (!paths.length && !dumps.length) throw new Error("add at least one folder or database");
-    const values = differences({ ...valuesOf(answers, paths), dumps }, set ? old : DEFAULTS);
+    const values = differences({ ...valuesOf(answers, paths), dumps, to: destinations.chosen() }, set ? old : DEFAULTS);
+    if (set && answers.text("name") !== set.name) values.name = [answers.text("name")];
     await save(set ? "sets/edit" : "sets/add", { name: name ?? answers.text("name"), values }, settings);
     location.hash = address("backups");
   }, h("a.button", { href: address("backups") }, "Cancel"), set && removeButton(set.name, settings));
@@ -187,7 +207,15 @@ export async function setEditor(query) {
     const content = await excludePreview(...question).catch((error) => problemBox(problemOf(error)));
     if (mine === asked) fill(matches, content);
   };
-  for (const follow of [update, match]) {
+  const size = async () => {
+    redundancy.hidden = !destinations.hasMembers();
+    const values = differences({ ...valuesOf(answersOf(element), paths), dumps }, set ? old : DEFAULTS);
+    const sizing = Object.fromEntries(Object.entries(values).filter(([key]) => SIZING.test(key)));
+    // Any free name does for a new set, and typing its own then starts no new count.
+    await destinations.forecast(paths.length || dumps.length ? { name: name ?? freeName(settings), values: sizing } : null);
+  };
+  // `update` shows what is wrong with a value.
+  for (const follow of [update, match, () => size().catch(() => destinations.forecast(null))]) {
     element.addEventListener("change", follow);
     follow();
   }

@@ -18,8 +18,22 @@ interface AccessState {
 interface Finding { severity: number; text: string; hint: string; name?: string; about: string; snapshot?: string; accepts?: string }
 interface SetState {
   name: string; schedule?: string; snapshots: number; lastAt?: number; nextAt?: number; isRunning: boolean;
-  problem?: string; bytes?: number; keeps?: string; missed?: number;
+  problem?: string; bytes?: number; keeps?: string; missed?: number; isSuspended?: boolean;
 }
+interface Copy {
+  destination: string; state: "current" | "overdue" | "behind" | "missing" | "unchecked" | "excluded"; snapshotAt?: number; doubt?: string;
+  survivesSiteLoss: boolean; provedAt?: number; provedShare?: number; lastProofAt?: number; lackingBytes?: number;
+}
+interface SetCopies { set: string; destinations: Copy[]; offSiteAt?: number }
+interface FailedFiles { files: { path: string; reason: string }[]; unlisted: number }
+interface RunDestination { name: string; isWhole: boolean; problem?: string; hint?: string }
+interface Run {
+  startedAt: number; outcome: "complete" | "partial" | "failed" | "skipped" | "stopped"; seconds?: number; snapshot?: string;
+  files?: number; bytes?: number; addedBytes?: number; problems?: number; failedFiles?: FailedFiles; destinations?: RunDestination[];
+  problem?: string; hint?: string; times?: number; firstAt?: number;
+}
+interface PlaceForecast { name: string; newBytes: number; historyBytes: number; freeBytes?: number; fits?: boolean; seconds?: number }
+interface SetForecast { files: number; bytes: number; isComplete: boolean; destinations: PlaceForecast[] }
 interface Safety {
   kind: string; name: string; isRestorable: boolean; survivesMachineLoss: boolean; spareHolders: number;
   shrunk: unknown[]; isUnchecked?: boolean;
@@ -36,7 +50,7 @@ interface OwnerState {
   holders: { node: string; name?: string; lastSeen: number; sealedBytes: number; runs?: { version: string; isCompatible: boolean };
     destination?: Destination }[];
   isUnchecked?: boolean; recoverability?: { items: Safety[]; site: string }; stores?: OwnStore[]; isAlone?: boolean;
-  rehearsals?: Rehearsal[]; phraseCheckedAt?: number;
+  rehearsals?: Rehearsal[]; phraseCheckedAt?: number; copies?: SetCopies[];
 }
 interface Rehearsal {
   destination: string; state: "untried" | "passed" | "expired" | "failed" | "unfinished"; passedAt?: number; form?: string; isRunning: boolean;
@@ -47,7 +61,7 @@ interface Destination { state: string; cause?: string; since?: number }
 interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
   isCurrent: boolean; isReadOnly: boolean; currentAt?: number; staleSince?: number; mayUnplug: boolean; destination?: Destination;
-  rehearsalFailedAt?: number; isAhead?: boolean; hasNoSnapshot?: boolean;
+  rehearsalFailedAt?: number; isAhead?: boolean; hasNoSnapshot?: boolean; isOffSite: boolean; bucket?: object;
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;
