@@ -145,7 +145,7 @@ package final class SnapshotFiles: MountedTree {
                     .partly,
                     "cannot count the hard links in snapshot \(snapshot.id.prefix(8)): "
                         + "part of its manifest is unreadable, so its files show a link count of 1",
-                    hint: "start any offline holders, then run `quloud audit`"))
+                    hint: "\(Wording.connectAll), then run `quloud audit`"))
         }
         return page
     }

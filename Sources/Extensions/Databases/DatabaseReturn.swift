@@ -64,7 +64,9 @@ extension DatabaseReturnError: ExplainedError {
         case .incomplete:
             Failure(
                 .loss, "the database could not be restored completely",
-                hint: "see the warnings for the cause; start all holders, then run `quloud audit` and `quloud repair`")
+                hint:
+                    "see the warnings for the cause; \(Wording.connectAll), then run `quloud audit` and `quloud repair`"
+            )
         case .isAnother: Failure(.loss, "the restored database does not match the SHA-256 of the backup", hint: earlier)
         case .unsound(let reason): Failure(.loss, reason, hint: earlier)
         }

@@ -50,9 +50,12 @@ async function eventList(limit, withAudits) {
   const events = all.filter(({ event, severity }) => withAudits || event !== "audit.finished" || ["warning", "error"].includes(severity)).slice(0, limit);
   if (!events.length) return quiet("Nothing has happened yet.");
   return h("ul.list.events", {}, events.map(({ time, severity, text, fields }) => {
-    const details = [fields.subject, fields.reason, fields.error].filter((one) => typeof one === "string" && !text.includes(one));
+    const unsaid = (/** @type {unknown[]} */ parts) => parts.filter((one) => typeof one === "string" && !text.includes(one)).map(String);
+    const [subject] = unsaid([fields.subject]);
+    // Other subjects are names, whose case matters.
+    const line = prose([subject, text, ...unsaid([fields.reason, fields.error])].filter(Boolean).join(": "), /^(store|snapshot) /.test(subject) ? undefined : subject);
     const level = severity === "error" ? badge("loss", "Error") : severity === "warning" && badge("attention", "Warning");
-    return h("li", {}, h("time.quiet", { title: date(time) }, ago(time, overview.now)), h("p", {}, level, " ", prose([text, ...details].join(": "))));
+    return h("li", {}, h("time.quiet", { title: date(time) }, ago(time, overview.now)), h("p", {}, level, " ", line));
   }));
 }
 

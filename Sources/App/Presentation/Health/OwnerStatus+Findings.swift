@@ -121,7 +121,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .attention, .logsStuck, SafeText.line(logProblem),
-                    hint: "check that the holders are online, then run `quloud repair`; "
+                    hint: "\(Wording.connectAll), then run `quloud repair`; "
                         + "`quloud log list` shows how many events are waiting"))
         }
         if let brokerProblem {
@@ -178,9 +178,9 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .attention, .snapshotsUnlearnt,
-                    "\(HumanText.count(unlearntSnapshots, "snapshot")) cannot be audited or repaired: no holder has "
+                    "\(HumanText.count(unlearntSnapshots, "snapshot")) cannot be audited or repaired: no destination has "
                         + "returned \(unlearntSnapshots == 1 ? "its manifest" : "their manifests") since the recovery",
-                    hint: "start all holders, then run `quloud repair`"))
+                    hint: "\(Wording.connectAll), then run `quloud repair`"))
         }
         if chunksBelowQuorum > 0 {
             findings.append(
@@ -229,7 +229,7 @@ extension OwnerStatus {
         let state = chunksInPieces == 0 ? "has no replica left" : "has too few replicas or pieces left to be restored"
         let chunks = HumanText.count(chunksWithoutReplica, "chunk")
         guard affected.isEmpty else {
-            return "some data in \(HumanText.shortList(affected)) \(state) (\(chunks) in total)"
+            return "part of the backup of \(HumanText.shortList(affected)) \(state) (\(chunks) in total)"
         }
         let areIntact = !backups.isEmpty && backups.allSatisfy { $0.storedSpareHolders >= 0 }
         return "\(areIntact ? "the latest backups are intact, but other" : "some") data \(state) (\(chunks))"
@@ -247,7 +247,7 @@ extension OwnerStatus {
         let (stored, wanted) = (first.storedSpareHolders, first.wantedSpareHolders)
         let areAlike = affected.allSatisfy { $0.storedSpareHolders == stored && $0.wantedSpareHolders == wanted }
         if chunksInPieces == 0, areAlike, stored >= 0 { state = "only \(stored + 1) of \(wanted + 1) replicas" }
-        return "some data in \(HumanText.shortList(affected.map(\.title))) has \(state) (\(chunks) in total)"
+        return "part of the backup of \(HumanText.shortList(affected.map(\.title))) has \(state) (\(chunks) in total)"
     }
 
     private func drillFindings(_ time: TimeText) -> [Finding] {
@@ -275,7 +275,8 @@ extension OwnerStatus {
                 .loss, .drillFailed, of: lost.path.text,
                 "\(lost.path) could not be restored in the drill \(time.ago(lost.at)): "
                     + SafeText.line(lost.problem),
-                hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud database drill` again")
+                hint:
+                    "\(Wording.connectAll), run `quloud audit` and `quloud repair`, then `quloud database drill` again")
         }
     }
 
@@ -295,7 +296,7 @@ extension OwnerStatus {
                 .loss, .drillFailed, of: drill.set,
                 "\(HumanText.count(drill.failed, "file"))\(of) could not be restored in the drill "
                     + time.ago(drill.finishedAt),
-                hint: "start all holders, run `quloud audit` and `quloud repair`, then `quloud drill` again")
+                hint: "\(Wording.connectAll), run `quloud audit` and `quloud repair`, then `quloud drill` again")
         }
     }
 
@@ -308,7 +309,7 @@ extension OwnerStatus {
                 "recovering this machine requires the latest catalog head, but "
                     + HumanText.keepers(of: headCopies, quorum),
                 hint:
-                    "start any offline holders, and give full ones space; the running node sends it again within an hour"
+                    "bring offline holders back online, and give full ones space; the running node sends it again within an hour"
             )
         ]
     }

@@ -8,14 +8,14 @@ extension RecoveryGap {
     func finding(_ time: TimeText) -> Finding {
         let name = SafeText.line(name ?? "")
         let isOverdue = since.map { !time.isWithin(.milliseconds(Self.patienceMilliseconds), $0) } ?? false
-        let saving = "make sure that a holder is online; the running node or the next backup then uploads it"
+        let saving = "\(Wording.connectAll); the running node or the next backup then uploads it"
         if let newer { return newer.finding(time, remainder: remainder) }
         if let remainder { return remainder.finding(of: name) }
         return switch kind {
         case .settings:
             Finding(
                 isOverdue ? .attention : .note, .settingsUnsaved,
-                "no holder has the current configuration yet, so a recovery would not restore it", hint: saving)
+                "no destination has the current configuration yet, so a recovery would not restore it", hint: saving)
         case .removal:
             Finding(
                 isOverdue ? .attention : .note, .settingsUnsaved, of: name,

@@ -26,7 +26,8 @@ extension StatusReport {
     }
 
     private static let ordinaryWords: Set<Substring> = [
-        "a", "an", "another", "cannot", "holders", "most", "no", "notifications", "only", "recovering", "scheduled",
+        "a", "an", "another", "cannot", "holders", "most", "no", "notifications", "only", "part", "recovering",
+        "scheduled",
         "some", "store", "the", "there", "this", "your",
     ]
 
@@ -72,9 +73,10 @@ extension OwnerStatus {
         let copies = backups.map { $0.spareHolders + 1 }.min() ?? quorum
         let own = (stores ?? []).filter { $0.isCurrent && $0.problem == nil }.map { SafeText.line($0.name) }
         let onPeers = stores == nil && chunksInPieces == 0 ? HumanText.count(copies, "holder") : "enough holders"
-        let places = (isAlone == true ? [] : [onPeers]) + own
+        let inStores = "in \(own.count == 1 ? "store" : "stores") \(Wording.shortList(own))"
+        let places = (isAlone == true ? [] : ["on \(onPeers)"]) + (own.isEmpty ? [] : [inStores])
         guard !places.isEmpty else { return nil }
-        var parts = ["Everything is on \(Wording.enumeration(places))"]
+        var parts = ["Everything is \(places.joined(separator: " and "))"]
         if let lastAudit, lastAudit.valid > 0, unproved + suspect == 0 {
             parts.append("audited \(time.ago(lastAudit.finishedAt))")
         }

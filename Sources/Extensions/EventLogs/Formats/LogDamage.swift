@@ -76,7 +76,7 @@ extension LogDamage: ExplainedError {
         case .lost:
             Failure(
                 .loss, "\(place): neither this machine nor any online holder has these events",
-                hint: "start the holders that stored them, and try again")
+                hint: "\(Wording.connectAll), and try again")
         }
     }
 }

@@ -30,7 +30,7 @@ struct ShareService: Sendable {
                 .partly,
                 "share \(made.record.id) was created, but its code does not work yet: no holder has stored "
                     + "the record that the code refers to",
-                hint: "start more holders, create the share again, and run `quloud share end \(made.record.id)`")
+                hint: "bring more holders online, create the share again, and run `quloud share end \(made.record.id)`")
         }
         service.logger.tell(
             .shareMade,

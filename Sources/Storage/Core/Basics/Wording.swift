@@ -71,6 +71,9 @@ package enum Wording {
         names.count > 4 ? shortList(names) : names.joined(separator: ", ")
     }
 
+    /// The advice for data that cannot be reached. It suits an owner with one disk as it does one with many holders.
+    package static let connectAll = "connect the disks and machines that have your backups"
+
     /// "garden is", "attic, garden are"
     package static func subject(_ names: [String]) -> String {
         "\(names.sorted().joined(separator: ", ")) \(names.count == 1 ? "is" : "are")"

@@ -73,14 +73,14 @@ extension VaultError: ExplainedError {
         case .lessSafe:
             Failure(
                 .partly, "a snapshot was not re-encrypted because that would reduce its redundancy",
-                hint: "start all holders, or choose a `pieces` setting that suits them and run "
+                hint: "\(Wording.connectAll), or choose a `pieces` setting that suits them and run "
                     + "`quloud key rotate`; then try again")
         case .unlearnt(let count):
             Failure(
                 .partly,
                 "cannot re-encrypt: \(Wording.count(count, "snapshot has", "snapshots have")) not been fully "
                     + "recovered yet; nothing was changed",
-                hint: "start the holders that store their file lists and try again, or forget those snapshots")
+                hint: "\(Wording.connectAll) and try again, or forget those snapshots")
         }
     }
 }

@@ -28,7 +28,7 @@ extension RecoverError: PeerError {
         case .unanswered(let silence):
             return Failure(
                 .failed, "cannot look for the catalog: \(silence.message(naming: name))",
-                hint: "start the holders, or add `--wait 10m`; if the lost machine was the broker host, use "
+                hint: "\(Wording.connectAll), or add `--wait 10m`; if the lost machine was the broker host, use "
                     + "--listen; if it had joined by invitation, use `quloud join ADDRESS CODE --recover`; if it stored with strangers, add --strangers"
             )
         case .storesUnread(let failure): return failure
@@ -47,7 +47,7 @@ extension RecoverError: PeerError {
                 ?? "abandon all earlier snapshots so that new backups can be made"
             return Failure(
                 .failed, "cannot recover: no holder returned the snapshot list of catalog head \(head)",
-                hint: "start more holders, or check that the stores can be read, and try again; only if they are "
+                hint: "\(Wording.connectAll), check that they can be read, and try again; only if they are "
                     + "gone for good, add --without-list to \(without)")
         }
     }

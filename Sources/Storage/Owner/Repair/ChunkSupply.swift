@@ -80,7 +80,7 @@ actor ChunkSupply {
 
     private static func loss(of chunk: CatalogChunk, _ remade: SourceResealer.Remade) -> Note {
         guard case .differs(let path, let library) = remade else {
-            let reason = chunk.isThere ? "none of its holders has returned it" : "no replica is left"
+            let reason = chunk.isThere ? "no destination has returned it" : "no replica is left"
             return Note(.chunkUnhealed, subject: "chunk \(chunk.id.short)", "cannot be repaired: \(reason)")
         }
         return Note(

@@ -365,7 +365,7 @@ actor RestoreWriter {
         switch error {
         case let error as TreeError: error.description
         case let error as ChunkUnavailable:
-            "not restored: no holder returned chunk \(error.chunk.short)"
+            "not restored: no destination returned chunk \(error.chunk.short)"
                 + (error.attempts.isEmpty ? "" : " (\(error.attempts.joined(separator: "; ")))")
         case let error as OriginalMissing:
             "not restored: it is a hard link to \(remarks.name(of: error.path)), which was not restored"

@@ -263,7 +263,7 @@ actor StoreSocket {
         apply(.attached)
         if let obstacle = opened.faultyObstacle { apply(.readOnly(.unwritable(known.store, because: obstacle))) }
         context.stores.change(id) { ($0.attached, $0.ejectedAt) = (opened, nil) }
-        if opener.isDaemon { tell(.ownStoreAttached, "found it in \(site.place)") }
+        if opener.isDaemon { tell(.ownStoreAttached, "it was found in \(site.place)") }
     }
 
     private func detach(as event: DestinationEvent) async {

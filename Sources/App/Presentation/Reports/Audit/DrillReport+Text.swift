@@ -19,7 +19,7 @@ extension [DrillReport] {
         return Failure(
             .loss, failed.prefix(20).map { "the drill failed: \(SafeText.line($0.text))" },
             hint:
-                "see the warnings for the cause; bring all holders online, then run `quloud audit` and `quloud repair`")
+                "see the warnings for the cause; \(Wording.connectAll), then run `quloud audit` and `quloud repair`")
     }
 
     private var differences: Failure? {

@@ -78,7 +78,7 @@ extension HealReport {
         return Failure(
             .partly, messages + (stores?.shortfall?.messages ?? []),
             hint: isLoss
-                ? "bring all holders online and try again; if you still have the files, run `quloud backup` to store "
+                ? "\(Wording.connectAll) and try again; if you still have the files, run `quloud backup` to store "
                     + "them again, which also repairs their snapshots; if they are gone for good, run "
                     + "`quloud repair --accept-losses`"
                 : replicaHint)

@@ -84,5 +84,5 @@ private func databaseShortfall(_ failed: Int, _ one: String, _ many: String) -> 
     guard failed > 0 else { return nil }
     return Failure(
         .partly, HumanText.count(failed, one, many),
-        hint: "see above for the cause; bring all holders online, then run `quloud audit` and `quloud repair`")
+        hint: "see above for the cause; \(Wording.connectAll), then run `quloud audit` and `quloud repair`")
 }

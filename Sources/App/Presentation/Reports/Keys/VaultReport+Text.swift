@@ -39,8 +39,9 @@ extension RotateReport {
     package var loss: Failure? {
         guard missingChunks > 0 else { return nil }
         return Failure(
-            .loss, "\(HumanText.count(missingChunks, "chunk")) could not be re-encrypted: no holder returned a replica",
+            .loss,
+            "\(HumanText.count(missingChunks, "chunk")) could not be re-encrypted: no destination returned a replica",
             hint:
-                "bring offline holders back online and run the command again; `quloud repair` lists the affected files")
+                "\(Wording.connectAll) and run the command again; `quloud repair` lists the affected files")
     }
 }

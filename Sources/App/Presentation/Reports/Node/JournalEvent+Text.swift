@@ -15,9 +15,11 @@ extension [JournalEvent] {
 }
 
 extension JournalEvent {
-    /// The sentence, and what it is about or why, where it does not say so itself.
+    /// What it is about, the sentence, and why. The first and the last only where the sentence does not say so itself.
     package var line: String {
-        let more = [EventField.subject, .reason, .error].compactMap { self[$0]?.text }.filter { !text.contains($0) }
-        return ([text] + more).joined(separator: ": ")
+        func unsaid(_ fields: EventField...) -> [String] {
+            fields.compactMap { self[$0]?.text }.filter { !text.contains($0) }
+        }
+        return (unsaid(.subject) + [text] + unsaid(.reason, .error)).joined(separator: ": ")
     }
 }

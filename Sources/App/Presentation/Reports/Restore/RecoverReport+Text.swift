@@ -58,9 +58,9 @@ extension RecoverReport {
         if unlearntSnapshots > 0 {
             return Failure(
                 .partly,
-                "no holder returned the manifest of \(HumanText.count(unlearntSnapshots, "snapshot")): those files "
+                "no destination returned the manifest of \(HumanText.count(unlearntSnapshots, "snapshot")): those files "
                     + "cannot be restored, audited or repaired yet",
-                hint: "bring all holders online, then start the daemon or run `quloud repair` to fetch the manifests")
+                hint: "\(Wording.connectAll), then start the daemon or run `quloud repair` to fetch the manifests")
         }
         if let firstProblem {
             return Failure(
@@ -93,7 +93,7 @@ extension RecoverReport {
             return Failure(
                 .partly,
                 "\(HumanText.count(missingChunks, "chunk")) could not be found in the stores or on the holders at hand",
-                hint: "plug in your other disks or start your holders, then run `quloud repair`; "
+                hint: "\(Wording.connectAll), then run `quloud repair`; "
                     + "`quloud status` shows what can be restored")
         }
         return Failure(

@@ -52,7 +52,7 @@ extension CustodyError: ExplainedError {
         case .unlearnt:
             Failure(
                 .partly, "this operation needs the whole custody log, and part of it has not been recovered yet",
-                hint: "start the holders that store it, then run `quloud repair`; if they are gone for good, run "
+                hint: "\(Wording.connectAll), then run `quloud repair`; if they are gone for good, run "
                     + "`quloud recover --without-list`")
         }
     }

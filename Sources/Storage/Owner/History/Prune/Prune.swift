@@ -172,7 +172,7 @@ extension PruneError: PeerError {
                 .partly,
                 "cannot prune: \(Wording.count(count, "snapshot has", "snapshots have")) not been fully "
                     + "recovered yet; nothing was deleted",
-                hint: "start the holders that store their file lists and run `quloud repair`, or forget those snapshots"
+                hint: "\(Wording.connectAll) and run `quloud repair`, or forget those snapshots"
             )
         case .headUnkept(let copies, let wanted, let labels, let states):
             let causes = states.map { "\(Self.names(of: [$0: labels[$0] ?? ""], name).joined()) is \($1)" }

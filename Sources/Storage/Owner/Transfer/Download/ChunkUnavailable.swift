@@ -13,10 +13,10 @@ package struct ChunkUnavailable: Error, Sendable, Equatable {
 
 extension ChunkUnavailable: ExplainedError {
     package var failure: Failure {
-        let reasons = attempts.isEmpty ? "no holder is known to have it" : attempts.joined(separator: "; ")
+        let reasons = attempts.isEmpty ? "no replica of it is known" : attempts.joined(separator: "; ")
         return Failure(
             .failed, "cannot fetch chunk \(chunk.short): \(reasons)",
             hint: hint
-                ?? "start the holders that store it and try again; `quloud audit` shows which holders are offline")
+                ?? "\(Wording.connectAll) and try again; `quloud status` shows which are missing")
     }
 }

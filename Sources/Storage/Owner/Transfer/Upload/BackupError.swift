@@ -16,9 +16,10 @@ extension BackupError: ExplainedError {
         switch self {
         case .unplaced(let chunks, let causes):
             let why = causes.isEmpty ? "" : " (\(causes.map(\.message).joined(separator: "; ")))"
-            let check = "run `quloud doctor` to check that the holders are online and have space"
+            let check = "run `quloud doctor` to check that the destinations can be reached and have space"
             return Failure(
-                .partly, "no holder accepted \(Wording.count(chunks, "chunk"))\(why); your snapshots are unchanged",
+                .partly,
+                "no destination accepted \(Wording.count(chunks, "chunk"))\(why); your snapshots are unchanged",
                 hint: "\(causes.compactMap(\.hint).first ?? check), then try again to resume")
         case .excluded(let path, let pattern):
             return Failure(

@@ -38,9 +38,10 @@ package struct UndeleteRequest: Operation {
         let nodes = context.settings.isAlone ? [] : try await context.catalog.nodes()
         if nodes.contains(where: { context.stores[$0.id] == nil }) {
             return Failure(
-                .notFound, "\(start): no online holder has its file list" + (unasked.isEmpty ? "" : " (\(absences))"),
-                hint: "start any offline holders\(unasked.isEmpty ? "" : ", attach the stores,") and try again; if all "
-                    + "are online, they have deleted its data, and it is gone for good")
+                .notFound,
+                "\(start): no destination that answered has its file list" + (unasked.isEmpty ? "" : " (\(absences))"),
+                hint: "\(Wording.connectAll) and try again; if all "
+                    + "are there, they have deleted its data, and it is gone for good")
         }
         guard unasked.isEmpty else {
             return Failure(
