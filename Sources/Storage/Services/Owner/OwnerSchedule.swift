@@ -274,11 +274,12 @@ package actor OwnerSchedule {
     private func dueSet(besides started: Set<String>) async throws -> BackupSet? {
         try Task.checkCancellation()
         let sets = owner.sets
-        guard !sets.all.isEmpty, !context.hasNowhereToStore, try await !owner.awaitsSources() else { return nil }
+        let candidates = sets.all.filter { !context.hasNowhereToStore($0.reach) || owner.mayBringDisk($0) }
+        guard !candidates.isEmpty, try await !owner.awaitsSources() else { return nil }
         let snapshots = try await context.catalog.snapshots()
         let held = try heldSets(snapshots).union(started)
         let now = context.time.now
-        return sets.all.first { set in
+        return candidates.first { set in
             guard !held.contains(set.name), !isPaused(set.name), !sets.isRunning(set),
                 let next = sets.next(set, among: snapshots, now: now)
             else { return false }

@@ -25,6 +25,7 @@ extension OwnerService {
                     let report = try await run(set.before, of: set, [:])
                     guard !report.hasFailed else { throw Self.failure(of: report, in: set) }
                     before = report
+                    try await lookForDisks(of: set)
                 }
                 let dump = before.map { DumpRun(startedAt: start, output: $0.output) }
                 var report = try await back(set, forcesReading: forcesReading, label: label, after: dump, emit: emit)

@@ -81,6 +81,8 @@ package final class BackupSets: Sendable {
 
     func isRunning(_ set: BackupSet) -> Bool { records.withLock { $0[set.name]?.isRunning == true } }
 
+    func lastFailure(of set: BackupSet) -> Timestamp? { records.withLock { $0[set.name]?.lastFailure } }
+
     /// Says that a scheduler is about to start the first backup of each new set.
     package func expectFirstBackups(at uptime: Duration) { scheduledAt.withLock { $0 = uptime } }
 
