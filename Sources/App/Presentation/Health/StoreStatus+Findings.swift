@@ -22,11 +22,8 @@ extension StoreStatus {
         guard !isReadOnly else { return findings }
         let never = isUnseen ? "this machine has not seen it yet" : "has never had a complete replica"
         let since = currentAt.map { "was last up to date \(time.ago($0))" } ?? never
-        if isAway, isOverdue(time) {
-            add(
-                .attention, .ownStoreAway, "store \(name) is \(state.rawValue), and \(since)",
-                "plug it in and mount it on \(place); if it is gone, run `quloud stores remove \(Wording.argument(name))`"
-            )
+        if let away = awayFinding(time, since: since) {
+            findings.append(away)
         } else if problem == nil, !isAway, hasBackups, !isCurrent, isAhead != true {
             add(
                 isOverdue(time) && state == .unchecked ? .attention : .note, .ownStoreBehind,
@@ -93,6 +90,26 @@ extension StoreStatus {
         }
         return Finding(
             .attention, .ownStoreReplacing, of: name, SafeText.line(replacementProblem), hint: replacementHint ?? "")
+    }
+
+    private func awayFinding(_ time: TimeText, since: String) -> Finding? {
+        func finding(_ text: String, _ hint: String) -> Finding {
+            Finding(.attention, .ownStoreAway, of: name, "store \(SafeText.line(name)) \(text)", hint: hint)
+        }
+        func remedy(_ whereabouts: DiskWhereabouts) -> String {
+            DiskWhereabouts.remedy(whereabouts, name: name, place: place, uuid: uuid)
+        }
+        if let movedTo {
+            return finding(
+                "has moved to \(SafeText.line(movedTo)), and gets no backups there",
+                "choose Add a disk in the web UI, or " + remedy(.moved(to: movedTo)))
+        }
+        guard isAway, isOverdue(time) else { return nil }
+        if isUnmounted == true { return finding("is plugged in but not mounted, and \(since)", remedy(.unmounted)) }
+        let mounting = place == uuid.map(DiskVolume.mountPoint(ofUUID:)) ? "" : " and mount it on \(place)"
+        return finding(
+            "is \(state.rawValue), and \(since)",
+            "plug it in\(mounting); if it is gone, run `quloud stores remove \(Wording.argument(name))`")
     }
 
     func isOverdue(_ time: TimeText) -> Bool { time.now > dueAt }

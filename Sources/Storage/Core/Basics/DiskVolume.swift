@@ -8,4 +8,7 @@ package struct DiskVolume: Sendable, Equatable {
         self.label = label.isEmpty ? nil : label
         self.uuid = uuid.isEmpty ? nil : uuid
     }
+
+    /// Where `quloud stores add` has a file system mounted.
+    package static func mountPoint(ofUUID uuid: String) -> String { "/mnt/quloud-\(uuid)" }
 }

@@ -38,6 +38,7 @@ package actor StoreKeeper {
             sockets[store.id] = (socket, Task { [opener] in await socket.run(polls: opener.isDaemon) })
         }
         context.stores.lookAgain.set { [weak self] in await self?.lookAgain() }
+        context.stores.unmount.set(opener.ports.unmount)
         context.stores.checkDisks.set { [weak self] in await self?.checkDisks() }
         context.stores.examineSources.set { [weak self] in try await self?.examineSources(of: $0) }
     }

@@ -13,6 +13,10 @@ package struct StorePorts: Sendable {
     package var foldersOnDisk: @Sendable (StoreSite, [String]) async -> Set<String>? = { _, _ in nil }
     /// The file system of a disk; nil if it did not respond.
     package var volume: @Sendable (StoreSite) async -> DiskVolume? = { _ in nil }
+    /// Where the file system with a UUID is mounted; nil if it is not plugged in. Touches no disk.
+    package var mountPoints: @Sendable (String) async -> [String]? = { _ in nil }
+    /// Returns once the disk may be unplugged. Does nothing for a disk that its owner mounts.
+    package var unmount: @Sendable (StoreSite) async throws -> Void = { _ in }
 
     package init(
         medium: @escaping @Sendable (StoreSite) throws -> any StoreMedium,

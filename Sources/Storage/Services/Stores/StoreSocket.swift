@@ -30,6 +30,8 @@ actor StoreSocket {
     private var missesPacks = false
     /// From `WatchedDisk`, before the last look.
     private var changeStamp: Int?
+    /// Of a disk that is away, at the last look; nil if it was unplugged.
+    private var mountPoints: [String]?
     private var isSpotCheckDue = false
     private var backoff = Backoff(.seconds(2), upTo: .seconds(120))
     private var sleep = SleepRule()
@@ -85,10 +87,18 @@ actor StoreSocket {
         guard site.isDisk, let disk = (medium ?? (try? opener.ports.medium(site))) as? any SleepingDisk else {
             return false
         }
+        // Nothing happens in its place when a disk comes or goes without being mounted there.
+        let isAbsent = status.state == .away && context.stores[id]?.ejectedAt == nil
+        if isAbsent, await currentMountPoints() != mountPoints { return false }
         let stamp = await disk.activityStamp()
         let time = context.time
         let mayLook = sleep.mayLook(stamp: stamp, hour: context.settings.dailyHour, now: time.now, uptime: time.uptime)
         return !mayLook && isSettled
+    }
+
+    private func currentMountPoints() async -> [String]? {
+        guard let uuid = context.stores[id]?.record.volume.uuid else { return nil }
+        return await opener.ports.mountPoints(uuid)
     }
 
     /// Whether another look could only find what the last one did, unless the kernel reports a change.
@@ -136,6 +146,8 @@ actor StoreSocket {
             tell(.ownStoreDetached, "it is no longer in \(site.place)")
         }
         guard found == id else { return try await noteAbsence(of: known, finding: found) }
+        mountPoints = nil
+        if known.whereabouts != nil { context.stores.change(id) { $0.whereabouts = nil } }
         if status.state == .emptied { apply(.closed) }
         if let ejectedAt = known.ejectedAt, context.time.uptime - ejectedAt < Self.ejectedFor {
             guard open != nil else { return await detach(as: .ejected) }
@@ -200,7 +212,11 @@ actor StoreSocket {
     private func noteAbsence(of known: KnownStore, finding other: NodeID?) async throws {
         context.stores.change(id) { $0.ejectedAt = nil }
         if known.record.emptiedAt == nil {
-            guard try await isEmptied(known, finding: other) else { return await detach(as: .unplugged) }
+            guard try await isEmptied(known, finding: other) else {
+                let whereabouts = await whereabouts(of: known)
+                context.stores.change(id) { $0.whereabouts = whereabouts }
+                return await detach(as: whereabouts == nil ? .unplugged : .ejected)
+            }
             // Repair goes by the catalog's counts. Opening the store gives it its role back.
             let held = try await context.catalog.summary().stores.first { $0.holder.node.id == id }
             if let held, held.role == .counted { try await context.catalog.setRole(.extra, of: held.holder.node) }
@@ -210,6 +226,22 @@ actor StoreSocket {
             tell(.ownStoreFailed, Failure.emptied(known.store).message)
         }
         await detach(as: .emptied(.emptied(known.store, hasOther: other != nil)))
+    }
+
+    /// Reads a disk that is mounted elsewhere only when its mounts have changed.
+    private func whereabouts(of known: KnownStore) async -> DiskWhereabouts? {
+        let points = await currentMountPoints()
+        guard points != mountPoints else { return points == nil ? nil : known.whereabouts }
+        mountPoints = points
+        guard let points else { return nil }
+        guard !points.isEmpty else { return .unmounted }
+        for folder in DiskWhereabouts.candidates(for: site.place, on: points) {
+            guard let medium = try? opener.ports.medium(StoreSite(folder)) else { continue }
+            defer { medium.close() }
+            if (try? await medium.identity()) == id { return .moved(to: folder) }
+        }
+        // A clone has the same UUID, and may have another store.
+        return nil
     }
 
     /// Whether this is the very file system or bucket that had the store.

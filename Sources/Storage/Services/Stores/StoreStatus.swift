@@ -85,6 +85,10 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var label: String?
     /// The UUID of that file system; nil if it is not known.
     package var uuid: String?
+    /// A disk is plugged in, but mounted nowhere; nil otherwise. Its state is "ejected".
+    package var isUnmounted: Bool?
+    /// The folder in which a disk's store is instead of `place`; nil otherwise. Its state is "ejected".
+    package var movedTo: String?
     /// It has a newer catalog head than this machine's catalog; nil otherwise.
     package var isAhead: Bool?
     /// The node has no snapshot that the store could have; nil otherwise.
@@ -137,6 +141,8 @@ extension StoreStatus {
         (awayMaxSeconds, replaces) = (store.awayMax.inSeconds, store.replaces)
         if store.isOffSite { isMarkedOffSite = true }
         (label, uuid) = (record.volume.label, record.volume.uuid)
+        if state == .ejected, known.whereabouts == .unmounted { isUnmounted = true }
+        if state == .ejected, case .moved(let folder) = known.whereabouts { movedTo = folder }
         // The table learns it only from a refused write, which a process that has just started has not tried yet.
         if status.state == .ready, !isCurrent, lackingChunks > 0, let full = known.reserveFailure {
             (problem, hint, isFull) = (full.message, full.hint, true)

@@ -56,6 +56,7 @@ extension StoreStatus {
     }
 
     fileprivate var shortState: String {
+        if movedTo != nil { return "has moved" }
         if isAway { return "is \(state.rawValue)" }
         if problem != nil { return isFull ? "is full" : "has failed" }
         if destination?.state == .busy { return "is busy" }
@@ -78,7 +79,9 @@ extension StoreStatus {
         switch state {
         case .failed: return "\(destination?.text(time) ?? "FAILED"); \(content)"
         case .unplugged: return "unplugged; \(content)"
-        case .ejected: return "ejected, can be unplugged; \(content)"
+        case .ejected:
+            if let movedTo { return "moved to \(SafeText.line(movedTo)); \(content)" }
+            return "\(isUnmounted == true ? "unmounted, can be unplugged" : "ejected, but still mounted"); \(content)"
         case .opening: return "being opened; \(content)"
         case .unchecked: return "not looked at; \(content)"
         case .attached:
@@ -117,7 +120,8 @@ extension StoreStatus {
         let hasCaveat = lackingChunks > 0 || staleSince != nil || rehearsalFailedAt != nil || hasNoSnapshot == true
         let current = hasCaveat ? "has " + currentState(time) : "is up to date"
         let content = isReadOnly ? "is closed" : isAhead == true ? Self.ahead : isCurrent ? current : age
-        return "\(name) \(content); you can unmount \(SafeText.line(place)) and unplug it"
+        guard isUnmounted != true else { return "\(name) \(content); you can unplug it" }
+        return "\(name) \(content); you can unmount \(SafeText.line(movedTo ?? place)), and then unplug it"
     }
 }
 

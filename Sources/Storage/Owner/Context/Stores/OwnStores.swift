@@ -22,6 +22,8 @@ package struct KnownStore: Sendable {
     package var record: StoreRecord
     /// The uptime at which the user asked to eject it.
     package var ejectedAt: Duration?
+    /// nil unless it is a disk that is plugged in, and not mounted in its place.
+    package var whereabouts: DiskWhereabouts?
     /// Of a disk, when it was last looked at.
     package var freeBytes: Int64?
     /// Files of a disk are open, so it cannot be unmounted.
@@ -68,6 +70,8 @@ package struct KnownStore: Sendable {
         if !status.mayRead, let cause = status.cause { return "\(store.name): \(cause.message)" }
         if let attached { return "\(store.name): \(attached.writeObstacle ?? "it is only read")" }
         if let cause = status.cause { return "\(store.name): \(cause.message)" }
+        if case .moved(let folder) = whereabouts { return "\(store.name) has moved to \(folder)" }
+        if whereabouts == .unmounted { return "\(store.name) is plugged in, but not mounted" }
         if isEjected { return "\(store.name) was ejected" }
         return "\(store.name) \(isUnplugged ? "is unplugged" : "is not open yet")"
     }
@@ -83,6 +87,8 @@ package final class OwnStores: Sendable {
     package let checkDisks = Latest<@Sendable () async -> Void>({})
     /// Notes which of the open disks also have the files of a new snapshot.
     package let examineSources = Latest<@Sendable (Snapshot) async throws -> Void>({ _ in })
+    /// Unmounts a closed disk, if `stores add` has mounted it.
+    package let unmount = Latest<@Sendable (StoreSite) async throws -> Void>({ _ in })
     let saving = AsyncLock()
     private let destinations: SharedDestinationTable
 

@@ -29,7 +29,9 @@ extension Failure {
                 hint: "choose its destinations with `quloud sets edit NAME --to STORE`")
         }
         let ejected = meant.first(where: \.isEjected).map {
-            "to use \($0.store.name) again, run `sudo quloud stores add \(Wording.argument($0.store.name)) \(Wording.argument($0.store.site.place))`"
+            "to use \($0.store.name) again, "
+                + DiskWhereabouts.remedy(
+                    $0.whereabouts, name: $0.store.name, place: $0.store.site.place, uuid: $0.record.volume.uuid)
         }
         return Failure(
             .partly,

@@ -25,7 +25,7 @@ package struct StoresRequest: Operation {
     }
 }
 
-/// `quloud stores eject`: brings a disk up to date, and lets go of it.
+/// `quloud stores eject`: brings a disk up to date, closes it, and unmounts it if `stores add` has mounted it.
 package struct EjectStoreRequest: Operation {
     package static let name = "eject-store"
     package static let fabricNeed = FabricNeed.always
@@ -56,6 +56,8 @@ package struct EjectStoreRequest: Operation {
                 hint: "check the disk and its cable, then run `quloud stores eject \(Wording.argument(store))` again; "
                     + "if it stays that way, unplug it anyway: the node checks the store when it is back")
         }
+        try await context.stores.unmount.value(known.store.site)
+        await context.stores.lookAgain.value()
         guard let status = try await owner.storeStatuses()?.first(where: { $0.name == store }) else {
             throw Failure(.notFound, "store \(store) was removed meanwhile")
         }
