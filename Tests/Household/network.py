@@ -15,6 +15,7 @@ ROOT = HERE.parents[1]
 PACKAGING = ROOT / "scripts/lib/package/debian"
 UNITS = "/usr/lib/systemd/system"
 UNIT_RUNNER = "/usr/local/lib/household/unit.py"
+SYSTEMCTL = "/usr/local/lib/household/systemctl.py"
 BROKER_PORT, LINK_PORT = 4222, 4223
 # For `Home.dropping`: both directions of every link, whichever side dialled.
 LINK_TRAFFIC = f"meta l4proto tcp ct original proto-dst {LINK_PORT}"
@@ -116,9 +117,10 @@ class Internet:
         if program not in self.packages:
             self.packages[program] = self.folder / f"package{len(self.packages) + 1}"
             files = [(program, "/usr/bin/quloud"), (PACKAGING / "worker/quloud-worker", "/usr/bin/quloud-worker"),
-                     (HERE / "unit.py", UNIT_RUNNER),
+                     (HERE / "unit.py", UNIT_RUNNER), (HERE / "systemctl.py", SYSTEMCTL),
                      *((PACKAGING / f"quloud.{name}", f"{UNITS}/{name}")
-                       for name in ("quloud-helper@.service", "quloud-notice.service", "quloud-sandbox@.service"))]
+                       for name in ("quloud-helper@.service", "quloud-notice.service", "quloud-sandbox@.service",
+                                    "quloud-eject@.path", "quloud-eject@.service"))]
             for name in "quloud", "quloud-worker":
                 files += [(PACKAGING / f"{name}.service", f"{UNITS}/{name}.service"),
                           (PACKAGING / f"{name}.sysusers", f"/usr/lib/sysusers.d/{name}.conf"),

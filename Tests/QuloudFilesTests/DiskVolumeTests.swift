@@ -12,7 +12,12 @@ import Testing
             E:ID_FS_LABEL_ENC=Red\\x20Passport
             E:ID_FS_UUID=0B1E-77A0
             """
-        #expect(BlockDisk.volume(inUdevRecord: record) == DiskVolume(label: "Red Passport", uuid: "0B1E-77A0"))
-        #expect(BlockDisk.volume(inUdevRecord: "E:ID_FS_UUID=\n") == DiskVolume())
+        #expect(UdevRecord(record).volume == DiskVolume(label: "Red Passport", uuid: "0B1E-77A0"))
+        #expect(UdevRecord("E:ID_FS_UUID=\n").volume == DiskVolume())
+    }
+
+    @Test func aLabelCannotControlATerminal() {
+        let label = UdevRecord("E:ID_FS_LABEL_ENC=a\\x1b[2J\\x0ab\\xzz\\x").volume.label ?? ""
+        #expect(label.hasPrefix("a") && label.utf8.allSatisfy { $0 >= 0x20 })
     }
 }

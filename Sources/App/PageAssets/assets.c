@@ -36,6 +36,9 @@ static const struct {
     {"dialogs.js", (text){
 #embed "../Page/Assets/dialogs.js" suffix(, 0)
     }},
+    {"disk-chooser.js", (text){
+#embed "../Page/Assets/disk-chooser.js" suffix(, 0)
+    }},
     {"disks.js", (text){
 #embed "../Page/Assets/disks.js" suffix(, 0)
     }},

@@ -21,6 +21,8 @@ package enum MountTable {
         package let source: String
         /// "ext4", "zfs".
         package var type = ""
+        /// The number of its device, such as "8:17".
+        package var device = ""
 
         /// All datasets of a ZFS pool are on the same disks; nil for another file system.
         package var zfsPool: Substring? { type == "zfs" ? source.prefix { $0 != "/" && $0 != "@" } : nil }
@@ -33,21 +35,27 @@ package enum MountTable {
 
     static func mount(holding path: [UInt8], in text: [UInt8]) -> Mount? {
         let slash = UInt8(ascii: "/")
-        var found: Mount?
-        for line in text.split(separator: UInt8(ascii: "\n")) {
+        // Of several on one folder, the last is on top.
+        return mounts(in: text).filter { (path + [slash]).starts(with: $0.folder + [slash]) }.reversed()
+            .max { $0.folder.count < $1.folder.count }
+    }
+
+    /// In the order in which they were mounted.
+    package static func mounts() -> [Mount] { mounts(in: content(of: "/proc/self/mountinfo")) }
+
+    static func mounts(in text: [UInt8]) -> [Mount] {
+        text.split(separator: UInt8(ascii: "\n")).compactMap { line in
             let fields = line.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false)
             // Optional fields end at a dash; type and source follow.
             guard let dash = fields.dropFirst(6).firstIndex(of: [UInt8(ascii: "-")]), dash + 2 < fields.count,
                 let id = Int(String(decoding: fields[0], as: UTF8.self))
-            else { continue }
-            let folder = fields[4] == [slash] ? [] : plain(fields[4])
-            guard (path + [slash]).starts(with: folder + [slash]), folder.count >= found?.folder.count ?? 0 else {
-                continue
-            }
-            found = Mount(id: id, folder: folder, source: String(decoding: plain(fields[dash + 2]), as: UTF8.self))
-            found?.type = String(decoding: fields[dash + 1], as: UTF8.self)
+            else { return nil }
+            return Mount(
+                id: id, folder: fields[4] == [UInt8(ascii: "/")] ? [] : plain(fields[4]),
+                source: String(decoding: plain(fields[dash + 2]), as: UTF8.self),
+                type: String(decoding: fields[dash + 1], as: UTF8.self),
+                device: String(decoding: fields[2], as: UTF8.self))
         }
-        return found
     }
 
     static func content(of path: String) -> [UInt8] {

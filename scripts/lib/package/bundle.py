@@ -28,7 +28,8 @@ UNITS = {
     **{name: f"quloud.{name}" for name in ("quloud-broker.socket", "quloud-broker@.service", "quloud-bucket.service",
                                            "quloud-mail.path", "quloud-mail.service", "quloud-helper.socket",
                                            "quloud-helper@.service", "quloud-notice.service",
-                                           "quloud-sandbox.socket", "quloud-sandbox@.service")},
+                                           "quloud-sandbox.socket", "quloud-sandbox@.service",
+                                           "quloud-eject@.path", "quloud-eject@.service")},
 }
 # What the libraries look for, and a rescue system lacks.
 DATA = {"zoneinfo": "/usr/share/zoneinfo", "locale/C.utf8": "/usr/lib/locale/C.utf8"}

@@ -13,19 +13,8 @@ extension BlockDisk {
             text(of: "/sys/class/block/\(name)/dev").split(separator: "\n").first.map(String.init),
             folderDevice.map { FileStatus.numbers(ofDevice: $0) }.map { "\($0.0):\($0.1)" },
         ]
-        let volumes = candidates.compactMap(\.self).map { volume(inUdevRecord: text(of: "/run/udev/data/b\($0)")) }
+        let volumes = candidates.compactMap(\.self).map { UdevRecord(ofDevice: $0).volume }
         return volumes.first { $0 != DiskVolume() } ?? DiskVolume()
-    }
-
-    static func volume(inUdevRecord record: String) -> DiskVolume {
-        func value(_ key: String) -> Substring {
-            record.split(separator: "\n").first { $0.hasPrefix("E:\(key)=") }?.dropFirst(key.count + 3) ?? ""
-        }
-        // The plain key has underscores for spaces, and the encoded one has `\x20`.
-        let parts = value("ID_FS_LABEL_ENC").split(separator: "\\x", omittingEmptySubsequences: false)
-        let escaped = parts.dropFirst().flatMap { [UInt8($0.prefix(2), radix: 16) ?? 0] + $0.dropFirst(2).utf8 }
-        let label = String(decoding: Array((parts.first ?? "").utf8) + escaped, as: UTF8.self)
-        return DiskVolume(label: label.plain(sizeMax: 255), uuid: String(value("ID_FS_UUID")).plain(sizeMax: 255))
     }
 
     private static func text(of path: String) -> String {

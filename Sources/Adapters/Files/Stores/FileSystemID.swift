@@ -1,4 +1,5 @@
 import Glibc
+import QuloudCore
 import QuloudSystem
 
 /// Tells the file system in a store's place from an empty mount point, and from another disk on the same mount point.
@@ -34,11 +35,9 @@ enum FileSystemID {
         return folder.uniqueMountID().map { "boot \(boot) mount \($0)" }
     }
 
-    private static func uuid(ofDevice device: UInt64) -> Substring? {
+    private static func uuid(ofDevice device: UInt64) -> String? {
         let (major, minor) = FileStatus.numbers(ofDevice: device)
-        let key = "E:ID_FS_UUID="
-        let line = lines(of: "/run/udev/data/b\(major):\(minor)").first { $0.hasPrefix(key) && $0 != key }
-        return line?.dropFirst(key.count)
+        return UdevRecord(ofDevice: "\(major):\(minor)").volume.uuid
     }
 
     private static func lines(of path: String) -> [Substring] {

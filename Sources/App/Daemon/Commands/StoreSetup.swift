@@ -203,7 +203,7 @@ package struct StoreSetup: Sendable {
         else { return }
         throw Failure(
             .failed, "the node's user could not write to \(store.place), whose file system has no owners",
-            hint: "mount it with `-o uid=\(geteuid())`")
+            hint: WriteAdvice.ifOwnerless(store.place, store: store.name) ?? "mount it with `-o uid=\(geteuid())`")
     }
 
 }

@@ -38,7 +38,7 @@ extension RestoreHelper {
     /// Makes the node a folder of its own on a disk, unless that is there.
     /// - Returns: its path.
     @discardableResult
-    func claim(_ name: String, on disk: String) async throws -> String {
+    func claim(_ name: String, on disk: String, store: String = "NAME") async throws -> String {
         guard disk.hasPrefix("/"), !disk.utf8.contains(0) else {
             throw Failure(.usage, "\"\(disk)\" is not an absolute path", hint: "begin it with a slash")
         }
@@ -55,8 +55,8 @@ extension RestoreHelper {
         do { try await makeFolder(Array(place.utf8)) } catch {
             throw Failure(
                 .failed, "cannot create \(place): \(error)",
-                hint:
-                    "choose a disk that is mounted read-write, or run `sudo install -d -m 700 -o \(geteuid()) \(Wording.argument(place))`"
+                hint: WriteAdvice.ifOwnerless(place, store: store)
+                    ?? "choose a disk that is mounted read-write, or run `sudo install -d -m 700 -o \(geteuid()) \(Wording.argument(place))`"
             )
         }
         return place

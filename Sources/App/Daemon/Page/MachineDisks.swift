@@ -1,7 +1,9 @@
 import Glibc
+import QuloudConfiguration
 import QuloudCore
 import QuloudFiles
 import QuloudPage
+import QuloudServices
 import QuloudSystem
 
 /// The disks of this machine, for the disk picker.
@@ -16,8 +18,9 @@ enum MachineDisks {
         "boot", "dev", "efi", "etc", "proc", "root", "run", "snap", "sys", "tmp", "usr", "var",
     ]
 
-    /// The emptiest first, and the system's last. A disk that does not respond is left out.
-    static func all() async -> [DiskReport] {
+    /// Best first, as a place for other things than backups: the emptiest, then the system's, then those for backups. A
+    /// disk that does not respond is left out.
+    static func all(for configuration: Configuration) async -> [DiskReport] {
         let (points, systemDevice) = await pool.run {
             (
                 MountTable.read().filter { types.contains($0.type) }.sorted { $0.folder.count < $1.folder.count },
@@ -35,7 +38,35 @@ enum MachineDisks {
             else { continue }
             reports.append(disk.report)
         }
-        return reports.sorted { ($0.isSystem ? 1 : 0, -$0.freeBytes) < ($1.isSystem ? 1 : 0, -$1.freeBytes) }
+        let uses = await pool.run { DiskUses(configuration) }
+        for index in reports.indices { await uses.describe(&reports[index]) }
+        return ordered(reports)
+    }
+
+    static func ordered(_ reports: [DiskReport]) -> [DiskReport] {
+        func rank(_ disk: DiskReport) -> (Int, Int64) {
+            (disk.isForBackups ? 2 : disk.isSystem ? 1 : 0, -disk.freeBytes)
+        }
+        return reports.sorted { rank($0) < rank($1) }
+    }
+
+    /// Empty where `stores add` cannot mount a disk.
+    static func plugged(for directory: DataDirectory) async -> [PluggedDisk] {
+        await pool.run {
+            guard directory.path == ConfigurationPaths.machineDataDirectory, DiskMount.isAvailable else { return [] }
+            let rule = MountRule(.read())
+            return rule.offered.map { device in
+                var disk = PluggedDisk(device: device.path, totalBytes: device.bytes, fileSystem: device.fileSystem)
+                (disk.label, disk.uuid) = (device.volume.label, device.volume.uuid)
+                disk.model = device.model.stripped.isEmpty ? nil : device.model.stripped
+                disk.mountedOn = device.mountPoints.first
+                disk.name = disk.mountedOn.flatMap(DiskMount.init(place:))?.store
+                do { _ = try rule.choose(device, for: "usb") } catch {
+                    disk.problem = .init(Failure(explaining: error))
+                }
+                return disk
+            }
+        }
     }
 
     private static func device(of path: String) -> UInt64? {

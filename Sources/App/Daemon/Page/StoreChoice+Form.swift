@@ -6,8 +6,11 @@ import QuloudServices
 
 extension StoreChoice {
     /// From a form of the web UI.
-    init(_ wanted: SetupRequest.Store, named name: String? = nil) throws {
-        var store = Configuration.Store()
+    init(_ wanted: SetupRequest.Store, named name: String? = nil, among known: [Configuration.Store] = []) throws {
+        let name = name ?? wanted.name
+        // A disk that has moved keeps its settings.
+        let isDisk = StoreSite(wanted.place.stripped).isDisk
+        var store = known.first { isDisk && $0.name == name && $0.site.isDisk } ?? Configuration.Store()
         try store.set("place", to: wanted.place.stripped)
         try store.set("name", to: name ?? (store.site.isBucket ? "cloud" : "disk"))
         guard store.site.isBucket else {
@@ -26,6 +29,6 @@ extension StoreChoice {
     func makeFolder(with helper: any RestoreHelper) async throws {
         guard store.site.isDisk, try await look().id == nil else { return }
         try await StoreCheck.requireMounted(store.place)
-        try await helper.claim(DiskMedium.folderName, on: store.place)
+        try await helper.claim(DiskMedium.folderName, on: store.place, store: store.name)
     }
 }

@@ -81,7 +81,9 @@ final class BrowserSetup: FirstRun {
         }
     }
 
-    func disks() async -> [DiskReport] { await MachineDisks.all() }
+    func disks() async -> [DiskReport] { await MachineDisks.all(for: (try? mode.configuration([])) ?? mode.defaults) }
+
+    func pluggedDisks() async -> [PluggedDisk] { await MachineDisks.plugged(for: mode.defaults.directory) }
 
     func cancel() async {
         let task = progress.withLock { $0.task }

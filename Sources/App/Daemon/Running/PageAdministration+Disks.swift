@@ -10,10 +10,15 @@ import Synchronization
 extension PageAdministration {
     var helper: any RestoreHelper { directory.helper(isDaemon: true) }
 
-    func disks() async -> [DiskReport] { await MachineDisks.all() }
+    func disks() async -> [DiskReport] {
+        await MachineDisks.all(for: (try? await folders.run(load)) ?? Configuration())
+    }
+
+    func pluggedDisks() async -> [PluggedDisk] { await MachineDisks.plugged(for: directory) }
 
     func add(_ store: SetupRequest.Store, named name: String) async throws -> [String] {
-        let (choice, configuration) = (try StoreChoice(store, named: name), try await folders.run(load))
+        let configuration = try await folders.run(load)
+        let choice = try StoreChoice(store, named: name, among: configuration.stores)
         try await choice.makeFolder(with: helper)
         let prepared = try await StoreSetup(choice, for: configuration).prepare()
         do { try await edit { [paths] in try $0.put(prepared.store, among: try $0.before(paths).stores) } } catch {

@@ -61,9 +61,11 @@ package struct StoreCheck: Sendable {
     private func requireWritable() throws(Failure) {
         let folders = ["\(store.place)/\(DiskMedium.folderName)", store.place]
         guard !folders.contains(where: { FileAccess.permits(W_OK | X_OK, $0) }) else { return }
+        let error = Errno(errno, "access")
+        let advice = error.code == EROFS ? nil : WriteAdvice.ifOwnerless(store.place, store: store.name)
         throw Failure(
-            .failed, "cannot write to \(store.place): \(Errno(errno, "access").message)",
-            hint: "mount the disk read-write, and run `sudo quloud stores add`")
+            .failed, "cannot write to \(store.place): \(error.message)",
+            hint: advice ?? "mount the disk read-write, and run `sudo quloud stores add`")
     }
 
     /// Tries what a bucket does, and refuses what would lose data or promise too much.

@@ -18,6 +18,8 @@ extension StorePorts {
         )
         foldersOnDisk = { await $0.folders(onItsDiskAmong: $1).map(Set.init) }
         volume = { site in await site.onOwnThread { BlockDisk.volume(under: site.place) } }
+        mountPoints = { await DiskMount.inventory().mountPoints(ofUUID: $0) }
+        unmount = { try await DiskMount.installed(on: $0.place)?.eject() }
     }
 }
 

@@ -1,10 +1,10 @@
 // Chooses a disk or a bucket, for a store of one's own or for the friends' data.
 import { get } from "./api.js";
 import { act, ask, button, show, toast } from "./dialogs.js";
+import { diskChooser, diskText, folderField, freeName } from "./disk-chooser.js";
 import { h, notice, prose, quiet } from "./dom.js";
-import { bytes } from "./format.js";
-import { choice, input, onlyIf } from "./forms.js";
-import { loadOverview, redraw } from "./state.js";
+import { answersOf, choice, input, onlyIf } from "./forms.js";
+import { loadOverview, overview, redraw } from "./state.js";
 
 /** @typedef {import("./forms.js").Answers} Answers */
 
@@ -13,29 +13,14 @@ export function loadDisks() {
   return get("disks");
 }
 
-/** @type {(disk: Disk) => string} */
-export function diskText({ freeBytes, totalBytes, fileSystem, isSystem }) {
-  return [`${bytes(freeBytes)} free of ${bytes(totalBytes)}`, isSystem ? "the system's disk" : fileSystem].filter(Boolean).join(", ");
-}
-
 /**
- * `diskOf` reads the answer.
- * @type {(legend: string, disks: Disk[], first?: string[], chosen?: string) => Child}
+ * A mounted disk for the friends' data. `diskOf` reads the answer.
+ * @type {(legend: string, disks: Disk[], first?: string[]) => Child}
  */
-export function diskField(legend, disks, first, chosen) {
-  const field = input("Folder", "place", { required: true, pattern: "/.*", placeholder: "/mnt/usb" }, "Where the disk is mounted.");
+export function diskField(legend, disks, first) {
   const options = [...(first ? [first] : []), ...disks.map((disk) => [disk.path, disk.path, diskText(disk)])];
-  if (!options.length) return [notice("note", "No other disk is mounted on this machine."), field];
-  return [choice(legend, "disk", [...options, ["other", "Another folder"]], chosen), onlyIf("disk", ["other"], field)];
-}
-
-/**
- * No disk is preselected: the one with the most space is usually the one with the files.
- * @type {(disks: Disk[]) => Child}
- */
-export function backupDiskField(disks) {
-  const others = disks.filter((disk) => !disk.isSystem);
-  return [quiet("Choose a disk other than the one that has your files. A backup on the same disk is lost with them."), diskField("Disk", others, undefined, "")];
+  if (!options.length) return [notice("note", "No other disk is mounted on this machine."), folderField()];
+  return [choice(legend, "disk", [...options, ["other", "Another folder"]]), onlyIf("disk", ["other"], folderField())];
 }
 
 /** @type {(answers: Answers) => string | undefined} */
@@ -63,22 +48,39 @@ export function bucketTraffic() {
 export function storeOf(answers) {
   const text = (/** @type {string} */ name) => answers.text(name) || undefined;
   const place = text("bucket") ?? diskOf(answers);
-  return place ? { place, endpoint: text("endpoint"), region: text("region"), accessKey: text("accessKey"), secretKey: text("secretKey") } : undefined;
+  return place ? { place, name: text("storeName"), endpoint: text("endpoint"), region: text("region"), accessKey: text("accessKey"), secretKey: text("secretKey") } : undefined;
 }
 
-/** @type {(isBucket: boolean) => Promise<void>} */
-async function addStore(isBucket) {
-  const disks = isBucket ? [] : await loadDisks();
-  /** @type {{ warnings: string[] }} */
-  const { warnings } = await ask(isBucket ? "Add a bucket" : "Add a disk", [
-    quiet("It gets a complete replica of your backups, which the recovery phrase alone can open."),
-    isBucket ? [bucketFields(), bucketTraffic()] : backupDiskField(disks),
-    input("Name", "name", { required: true, value: isBucket ? "cloud" : "usb" }),
-  ], "Add", (answers) => act("stores/add", { name: answers.text("name"), store: storeOf(answers) }));
+/**
+ * Returns the store's name. The command that mounts a disk adds the store too, and the dialog then closes by itself.
+ * @type {(isBucket: boolean, title?: string) => Promise<string>}
+ */
+export async function addStore(isBucket, title = isBucket ? "Add a bucket" : "Add a disk") {
+  const stores = () => overview.status.owner?.stores ?? [];
+  const field = input("Name", "name", { required: true, value: freeName(isBucket ? "cloud" : "usb", stores()) });
+  /** @type {{ name: string, warnings: string[] }} */
+  const { name, warnings } = await new Promise((resolve, reject) => {
+    const chooser = isBucket ? [bucketFields(), bucketTraffic()] : diskChooser({
+      stores,
+      name: () => answersOf(field).text("name"),
+      async isReady(place) {
+        await loadOverview();
+        const store = stores().find((one) => one.place === place && one.state === "attached");
+        if (store) resolve({ name: store.name, warnings: [] });
+        if (store) field.closest("dialog")?.close();
+        return Boolean(store);
+      },
+    });
+    ask(title, [quiet("It gets a replica of your backups, which the recovery phrase alone can open."), field, chooser], "Add", async (answers) => {
+      const name = answers.text("storeName") || answers.text("name");
+      return { name, .../** @type {{ warnings: string[] }} */ (await act("stores/add", { name, store: storeOf(answers) })) };
+    }).then(resolve, reject);
+  });
   await loadOverview();
   redraw();
   if (warnings.length) await show("The store was added", warnings.map((warning) => notice("attention", prose(warning))));
   else toast("the store was added");
+  return name;
 }
 
 /** @type {() => Child} */

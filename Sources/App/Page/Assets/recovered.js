@@ -1,6 +1,7 @@
 // The end of a recovery in the wizard: what came back, and the sources that have not been heard.
 import { ask, button } from "./dialogs.js";
-import { bucketFields, diskField, loadDisks, storeOf } from "./disks.js";
+import { diskChooser } from "./disk-chooser.js";
+import { bucketFields, storeOf } from "./disks.js";
 import { h, notice, problemBox, prose, quiet, row } from "./dom.js";
 import { input } from "./forms.js";
 
@@ -79,8 +80,8 @@ function sourceCard(source, network, supply) {
   const store = (/** @type {Answers} */ answers) => ({ store: storeOf(answers) });
   const why = problem && quiet(prose(problem));
   if (kind === "disk") {
-    const choose = async () => dialog(`Read the disk ${name}`, diskField("Disk", (await loadDisks()).filter((disk) => !disk.isSystem)), "Read", supply, store);
-    return entry(title, [quiet(`It was mounted on ${place}. Plug it in and mount it.`), why], action("Choose the disk", choose), giveUp);
+    const choose = () => dialog(`Read the disk ${name}`, diskChooser({ isForRecovery: true, name: () => name, wanted: id }), "Read", supply, store);
+    return entry(title, [quiet(`It was mounted on ${place}. Plug it in.`), why], action("Choose the disk", choose), giveUp);
   }
   if (kind === "bucket") {
     return entry(title, [quiet(`It is ${place} at ${source.endpoint}. You need an access key for it.`), why],

@@ -1,7 +1,8 @@
 // The first run: a password, and then a disk, a bucket, a network, or a recovery.
 import { ApiError, get, pause, post } from "./api.js";
 import { button } from "./dialogs.js";
-import { backupDiskField, bucketFields, bucketTraffic, diskField, diskOf, loadDisks, storeOf } from "./disks.js";
+import { diskChooser } from "./disk-chooser.js";
+import { bucketFields, bucketTraffic, diskField, diskOf, loadDisks, storeOf } from "./disks.js";
 import { fill, h, more, notice, problemBox, prose, quiet, row } from "./dom.js";
 import { choice, form, input, onlyIf, option, select, textArea } from "./forms.js";
 import { helpButton } from "./help.js";
@@ -113,7 +114,7 @@ function invitationField(help) {
 /** @type {() => void} */
 function diskStep() {
   setupForm("Back up to a disk", "create", "Start", [
-    backupDiskField(disks), machineFields(), lanField()]);
+    diskChooser(), machineFields(), lanField()]);
 }
 
 /** @type {() => void} */
@@ -152,9 +153,9 @@ function recoverStep(hasJoined) {
     choice("What was the lost machine?", "role", [
       ["member", "It had joined a friend", "Ask that friend to choose Replace machine beside its name under Members."],
       ["host", "It started the network", "This machine needs the address that the lost one had, so that the other members find it."],
-      ["disk", "It backed up to a disk", "Your own, or one that a friend has handed back. Nothing is written to it."],
+      ["disk", "It backed up to a disk", "Your own, or one that a friend has handed back."],
       ["bucket", "It backed up to a bucket", "You need an access key for it."]]),
-    onlyIf("role", ["disk"], diskField("Disk", disks.filter((disk) => !disk.isSystem))),
+    onlyIf("role", ["disk"], diskChooser({ isForRecovery: true })),
     onlyIf("role", ["bucket"], bucketFields()),
     onlyIf("role", ["member"], invitationField("The address and the code of the new invitation, or the link of an open network.")),
     onlyIf("role", ["host"], input("Port", "port", { type: "number", min: 1, max: 65535, value: 4222, required: true })),

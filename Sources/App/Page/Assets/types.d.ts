@@ -62,6 +62,7 @@ interface OwnStore {
   name: string; place: string; state: string; sealedBytes: number; lackingChunks: number; problem?: string;
   isCurrent: boolean; isReadOnly: boolean; currentAt?: number; staleSince?: number; mayUnplug: boolean; destination?: Destination;
   rehearsalFailedAt?: number; isAhead?: boolean; hasNoSnapshot?: boolean; isOffSite: boolean; bucket?: object;
+  node: string; uuid?: string; isUnmounted?: boolean; movedTo?: string;
 }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;
@@ -110,7 +111,10 @@ interface Entry {
 /** A path in a snapshot. */
 interface Item { snapshot: string; entry: Entry }
 interface Folder { path: string; folders: string[]; unlisted: number; isWritable: boolean }
-interface Disk { path: string; fileSystem: string; freeBytes: number; totalBytes: number; isSystem: boolean; suitsFriends: boolean }
+interface Disk { path: string; fileSystem: string; freeBytes: number; totalBytes: number; isSystem: boolean; suitsFriends: boolean; isForBackups: boolean; hasOwnFiles: boolean; store?: string }
+interface PluggedDisk {
+  device: string; totalBytes: number; fileSystem: string; label?: string; model?: string; uuid?: string; mountedOn?: string; name?: string; problem?: Problem;
+}
 interface ChangeGroup { count: number; bytes: number; paths: string[] }
 interface Changes extends Record<"added" | "replaced" | "kept" | "unchanged" | "refused", ChangeGroup> {
   disks: { mount: string; neededBytes: number; freeBytes: number }[]; rootCommand?: string; warnings?: string[];

@@ -30,6 +30,7 @@ package protocol Administration: Sendable {
     func staging() async throws -> StagingReport
     func clearStaging() async throws
     func disks() async -> [DiskReport]
+    func pluggedDisks() async -> [PluggedDisk]
     /// - Returns: warnings.
     func add(_ store: SetupRequest.Store, named name: String) async throws -> [String]
     /// - Returns: the folder that has the data now.

@@ -10,6 +10,7 @@ package protocol FirstRun: Sendable {
     /// The same for a recovery that is done, and has sources left to ask.
     func supply(_ request: SourceRequest) throws
     func disks() async -> [DiskReport]
+    func pluggedDisks() async -> [PluggedDisk]
     func cancel() async
     /// Starts the node that was made.
     func finish() throws
@@ -49,6 +50,8 @@ package struct SetupRequest: Decodable, Sendable {
     package struct Store: Decodable, Sendable {
         /// A folder, or "s3://bucket/prefix".
         package var place: String
+        /// Of a store that the setup creates.
+        package var name: String?
         package var endpoint: String?
         package var region: String?
         package var accessKey: String?

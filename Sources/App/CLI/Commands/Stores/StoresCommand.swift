@@ -13,6 +13,7 @@ enum StoresCommand {
         ],
         help: """
             Usage: quloud stores [list]
+                   quloud stores add NAME DEVICE [options]
                    quloud stores add NAME FOLDER [options]
                    quloud stores add NAME s3://BUCKET/PREFIX --endpoint URL --credentials FILE [options]
                    quloud stores edit NAME [options]
@@ -25,9 +26,10 @@ enum StoresCommand {
             A disk may be unplugged, and catches up when it is mounted again.
 
               add         create a store in FOLDER/quloud-store or in the bucket, or take up one of yours
-                          that is already there. Run it again after a move, or to undo eject
+                          that is already there. Run it again after a move, or to undo eject.
+                          A DEVICE is mounted now and whenever it is plugged in, and is never formatted
               edit        change the options of a store, or replace its credentials
-              eject       bring a disk up to date, and close it so that you can unmount it
+              eject       bring a disk up to date, close it, and unmount it if it was added as a DEVICE
               remove      stop using a store. Its data stays, and you can add it again
               convert     turn the store of a stopped quloud-bucket node into an own store, without
                           uploading it again
@@ -53,6 +55,7 @@ enum StoresCommand {
               --node-config FILE  convert: the bucket node's configuration (default: /etc/quloud/bucket.toml)
 
             Examples:
+              quloud stores add usb /dev/sdb1
               quloud stores add usb /mnt/usb
               quloud stores add cloud s3://backups/nas --endpoint https://s3.example --credentials key.txt
               quloud stores edit usb --off-site --away-max 30d
@@ -75,9 +78,9 @@ enum StoresCommand {
         case "eject":
             let request = EjectStoreRequest(name, isImmediate: arguments.flag("now"))
             return OperationCommand(request, outcome: { $0.ejection(.current) })
-        case "remove": return RemoveStoreCommand(name: name, isForced: arguments.flag("force"))
+        case "remove": return RemoveDiskCommand(removal: .init(name: name, isForced: arguments.flag("force")))
         case "add":
-            return AddStoreCommand(name: name, origin: .place(try arguments.next("NAME and FOLDER")), options: options)
+            return AddDiskCommand(name: name, place: try arguments.next("NAME and FOLDER"), options: options)
         case "convert":
             return AddStoreCommand(name: name, origin: .bucketNode(arguments.value("node-config")), options: options)
         default:

@@ -9,6 +9,10 @@ extension Route {
             if let firstRun = call.service.firstRun { return .json(await firstRun.disks()) }
             return .json(await (try call.administration).disks())
         },
+        .get("disks/plugged", .session) { call in
+            if let firstRun = call.service.firstRun { return .json(await firstRun.pluggedDisks()) }
+            return .json(await (try call.administration).pluggedDisks())
+        },
         .post("stores/add", .session) { call in
             struct Body: Decodable { let name: String, store: SetupRequest.Store }
             let body = try call.body(Body.self)
