@@ -38,8 +38,8 @@ class User(browser.Browser):
 
     def press(self, name, number=0):
         self._use(name, "button, a, summary, input[type=checkbox], input[type=radio]", "one.click()", number)
-        # The view changes with the next task.
-        self.ask("new Promise(resolve => setTimeout(resolve, 20))")
+        # The view changes with the next task. A link may replace the whole page meanwhile, which ends a single question.
+        self.until("new Promise(resolve => setTimeout(resolve, 20, true))", "the page has reacted")
 
     def type(self, label, text):
         self._use(label, "input, textarea",

@@ -148,6 +148,15 @@ class Days:
         self.user.sees("The test message was sent")
         expect("To: ada@example.org" in inbox.read_text(), "the message has arrived")
 
+    def a_download_from_an_absent_disk_says_why_it_fails(self):
+        self._press("Restore", SHARE, "Select f10")
+        self.usb.unplug()
+        self.user.press("Download")
+        self.user.sees("That did not work.*usb")
+        self._picture("download")
+        self.user.press("Close")
+        self.usb.plug(self.nas, "/mnt/usb")
+
     def files_are_sorted_found_and_zipped(self):
         self._press("Restore", SHARE)
         self.user.sees(r"Taxes\s+\d+.B.*Ärzte.*bob.*f1\s.*f2.*f10.*Rechnung")
@@ -208,13 +217,6 @@ class Days:
         self._press("Back", "Cancel", "Close")
         minute = self.nas.namespaces.shell(f"date -r {SHARE}/bob +%M").strip()
         self.user.sees(rf"bob\s+\d+.B\s+[^\n]*\d:{minute}\b")
-
-    def a_download_from_an_absent_disk_says_why_it_fails(self):
-        self.usb.unplug()
-        self._press("Select f10", "Download")
-        self.user.sees("That did not work.*usb")
-        self.user.press("Close")
-        self.usb.plug(self.nas, "/mnt/usb")
 
     def a_forgotten_snapshot_is_undeleted(self):
         self._press("Backups", "share")
