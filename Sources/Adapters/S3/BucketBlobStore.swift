@@ -5,10 +5,10 @@ import QuloudCore
 /// The marker is checked before every change, and before a pack is called gone or a listing is believed.
 package struct BucketBlobStore: BlobStore {
 
-    private let client: S3Client
+    private let client: any ObjectClient
     package let id: StoreID
 
-    package init(_ client: S3Client, id: StoreID) { (self.client, self.id) = (client, id) }
+    package init(_ client: any ObjectClient, id: StoreID) { (self.client, self.id) = (client, id) }
 
     package var appends: Bool { false }
 
@@ -38,8 +38,7 @@ package struct BucketBlobStore: BlobStore {
     package func quarantine(_ pack: PackID) async throws(BlobStoreError) {
         try await requirePresent()
         guard try await size(of: pack) != nil else { return }
-        try await client.copy(Self.key(pack), to: "quarantine/\(pack)")
-        try await client.delete(Self.key(pack))
+        try await client.move(Self.key(pack), to: "quarantine/\(pack)")
     }
 
     /// S3 has no notion of free space, so only the holder's capacity limits the store.
@@ -51,7 +50,7 @@ package struct BucketBlobStore: BlobStore {
     }
 
     package func packs(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
-        let names = try await client.list(after: name.map(Self.key), limit: limit) { key in
+        let names = try await client.list("", after: name.map(Self.key), limit: limit) { key in
             PackID(hex: String(key.dropFirst(3))).flatMap { Self.key($0) == key ? $0 : nil }
         }
         try await requirePresent()

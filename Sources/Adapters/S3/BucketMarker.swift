@@ -3,12 +3,12 @@ import QuloudCore
 /// The two objects that identify a store. `format` is the same as in a blob directory. `node` names the holder, which
 /// lets it recognise its bucket after losing its data directory, and keeps other nodes out.
 package struct BucketMarker: Sendable {
-    private let client: S3Client
+    private let client: any ObjectClient
     private static let heading = "quloud blobs 2\nstore "
     /// Of a store without packs.
     private static let formerHeading = "quloud blobs 1\nstore "
 
-    package init(_ client: S3Client) { self.client = client }
+    package init(_ client: any ObjectClient) { self.client = client }
 
     package static func store(in bytes: [UInt8]) -> StoreID? {
         guard bytes.starts(with: heading.utf8) || bytes.starts(with: formerHeading.utf8),
@@ -29,7 +29,9 @@ package struct BucketMarker: Sendable {
             throw foreign(store, expected)
         }
         // Web consoles represent a folder by an empty object.
-        let others = try await client.list(limit: 1) { $0.isEmpty || $0.last == "/" || $0 == "node" ? nil : $0 }
+        let others = try await client.list("", after: nil, limit: 1) {
+            $0.isEmpty || $0.last == "/" || $0 == "node" ? nil : $0
+        }
         guard others.isEmpty else {
             let remedy = expected.map(Self.howToRestore) ?? "use an empty prefix, or finish copying the store"
             throw refusal("is not empty, and has no \"format\" object; \(remedy)")
@@ -67,7 +69,7 @@ package struct BucketMarker: Sendable {
             guard error.kind == .tooLarge else { throw error }
         }
         throw refusal(
-            "has a \"format\" object that is damaged or from another version; check \(client.settings.terms.bucket)",
+            "has a \"format\" object that is damaged or from another version; check \(client.naming.setting)",
             cause: .unreadable)
     }
 
@@ -80,11 +82,11 @@ package struct BucketMarker: Sendable {
 
     private func foreign(_ found: StoreID, _ expected: StoreID) -> BlobStoreError {
         refusal(
-            "contains store \(found.short), but this node's is \(expected.short); check \(client.settings.terms.bucket)"
+            "contains store \(found.short), but this node's is \(expected.short); check \(client.naming.setting)"
         )
     }
 
     private func refusal(_ text: String, cause: BlobStoreError.Cause? = nil) -> BlobStoreError {
-        BlobStoreError(.absent, "\(client.settings.address) \(text)", cause: cause)
+        BlobStoreError(.absent, "\(client.naming.place) \(text)", cause: cause)
     }
 }

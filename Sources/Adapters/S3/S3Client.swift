@@ -27,11 +27,11 @@ package final class S3Client: Sendable {
     /// Of a service that does not list in order: all keys, as of the last listing that began at the start.
     let sortedKeys = Mutex<[String]?>(nil)
     let time: any TimeSource
-    let responsiveness: S3Responsiveness
+    let responsiveness: Responsiveness
 
     package init(_ settings: S3Settings, time: any TimeSource) {
         (self.settings, self.time) = (settings, time)
-        responsiveness = S3Responsiveness(settings, time: time)
+        responsiveness = Responsiveness(of: settings.address.description, time: time)
     }
 
     /// Sets the key for all further requests. None is sent without one.
@@ -150,8 +150,13 @@ package final class S3Client: Sendable {
             }
             var explanation = fault.explanation(in: settings.terms, quoting: message)
             if fault.mayBeOfProxy { explanation += WebProxy.remark(for: settings.endpoint.description) }
-            let pause = responsiveness.pause(
-                after: fault, attempt: attempt, start: start, retryAfter: retryAfter, explanation)
+            let pause =
+                fault.isBusy && settings.busyFor > .zero
+                ? responsiveness.pause(
+                    within: settings.busyFor, attempt: attempt, start: start, retryAfter: retryAfter, explanation)
+                : settings.pause(
+                    afterAttempt: attempt, elapsed: time.uptime - start, retryAfter: retryAfter,
+                    draw: .random(in: 0..<1))
             let isHopeless = fault == .cutShort && request.headers["range"] != nil && attempt >= Self.cutsMax
             guard fault.isTransient, !isHopeless, let pause, (try? await time.sleep(for: pause)) != nil else {
                 let isOfObject = fault.mayBeOfObject && request.headers["range"] != nil
@@ -182,7 +187,7 @@ package final class S3Client: Sendable {
     }
 }
 
-private final class Flag: Sendable {
+final class Flag: Sendable {
     private let value = Atomic(false)
 
     var isRaised: Bool { value.load(ordering: .relaxed) }

@@ -5,7 +5,6 @@ import Synchronization
 /// A libcurl handle, which keeps its connection open between requests.
 final class S3Connection: Sendable {
     private let handle = Mutex<UnsafeMutableRawPointer?>(nil)
-    private static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
 
     deinit { handle.withLock { curl_easy_cleanup($0) } }
 
@@ -16,7 +15,7 @@ final class S3Connection: Sendable {
     ) -> Result<S3Response, S3Fault> {
         guard !isCancelled() else { return .failure(.cancelled) }
         return handle.withLock { handle in
-            if handle == nil, Self.isReady { handle = curl_easy_init() }
+            if handle == nil, CurlTransfer.isReady { handle = curl_easy_init() }
             guard let handle else { return .failure(.transport("cannot initialize libcurl")) }
             var headers: UnsafeMutablePointer<curl_slist>?
             defer {
@@ -28,7 +27,7 @@ final class S3Connection: Sendable {
             quloud_curl_text(handle, CURLOPT_URL, "\(settings.endpoint)\(request.target(in: settings.address))")
             quloud_curl_text(handle, CURLOPT_CUSTOMREQUEST, request.method)
             Self.configure(handle, settings, bodySize: request.body.count)
-            return Self.perform(request, on: handle, Transfer(handle, request.responseMax, isCancelled))
+            return Self.perform(request, on: handle, CurlTransfer(handle, request.responseMax, isCancelled))
         }
     }
 
@@ -51,24 +50,9 @@ final class S3Connection: Sendable {
     }
 
     private static func perform(
-        _ request: S3Request, on handle: UnsafeMutableRawPointer, _ transfer: Transfer
+        _ request: S3Request, on handle: UnsafeMutableRawPointer, _ transfer: CurlTransfer
     ) -> Result<S3Response, S3Fault> {
-        let context = Unmanaged.passUnretained(transfer).toOpaque()
-        defer { withExtendedLifetime(transfer) {} }
-        quloud_curl_pointer(handle, CURLOPT_WRITEDATA, context)
-        quloud_curl_pointer(handle, CURLOPT_XFERINFODATA, context)
-        quloud_curl_on_data(handle) { data, size, count, context in
-            Transfer.at(context)?.take(UnsafeRawBufferPointer(start: data, count: size * count)) ?? 0
-        }
-        quloud_curl_on_progress(handle) { context, _, _, _, _ in Transfer.at(context)?.isCancelled() == false ? 0 : 1 }
-        // Given a null pointer, libcurl would read the body from standard input.
-        let code = (request.body.isEmpty ? [0] : request.body).withUnsafeBytes { body in
-            if request.method == "PUT" {
-                quloud_curl_number(handle, CURLOPT_POSTFIELDSIZE, request.body.count)
-                quloud_curl_pointer(handle, CURLOPT_POSTFIELDS, UnsafeMutableRawPointer(mutating: body.baseAddress))
-            }
-            return curl_easy_perform(handle)
-        }
+        let code = transfer.perform(sending: request.method == "PUT" ? request.body : nil)
         let (status, hasETag) = (quloud_curl_status(handle), transfer.header("ETag") != nil)
         switch code {
         case CURLE_OK:
@@ -86,37 +70,5 @@ final class S3Connection: Sendable {
         case CURLE_OPERATION_TIMEDOUT: return .failure(.timedOut("the service does not respond"))
         default: return .failure(.transport(curl_easy_strerror(code).map { String(cString: $0) } ?? "libcurl failed"))
         }
-    }
-}
-
-/// The state of libcurl's callbacks during one request.
-private final class Transfer {
-    private let handle: UnsafeMutableRawPointer
-    private let sizeMax: Int
-    let isCancelled: () -> Bool
-    private(set) var body: [UInt8] = []
-
-    init(_ handle: UnsafeMutableRawPointer, _ sizeMax: Int, _ isCancelled: @escaping () -> Bool) {
-        (self.handle, self.sizeMax, self.isCancelled) = (handle, sizeMax, isCancelled)
-    }
-
-    static func at(_ context: UnsafeMutableRawPointer?) -> Transfer? {
-        context.map { Unmanaged<Transfer>.fromOpaque($0).takeUnretainedValue() }
-    }
-
-    func header(_ name: String) -> String? {
-        var found: UnsafeMutablePointer<curl_header>?
-        guard curl_easy_header(handle, name, 0, UInt32(CURLH_HEADER), -1, &found) == CURLHE_OK else { return nil }
-        return found?.pointee.value.map { String(cString: $0) }
-    }
-
-    /// Returns how many bytes it took; fewer than given end the transfer.
-    func take(_ bytes: UnsafeRawBufferPointer) -> Int {
-        guard body.count + bytes.count <= sizeMax else { return 0 }
-        if body.isEmpty, let length = header("Content-Length").flatMap({ UInt32($0) }) {
-            body.reserveCapacity(min(sizeMax, Int(length)))
-        }
-        body += bytes
-        return bytes.count
     }
 }

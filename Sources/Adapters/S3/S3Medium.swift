@@ -52,8 +52,7 @@ package final class S3Medium: BucketMedium {
     }
 
     package func create(_ id: NodeID, keyFile: [UInt8]) async throws(BlobStoreError) {
-        try await client.put(StoreKeyFile.name, keyFile)
-        try await client.put("format", BucketMarker.format(StoreID(id.value)))
+        try await client.createStore(id, keyFile: keyFile)
     }
 
     package func room() -> DiskRoom? { nil }
@@ -68,7 +67,7 @@ package final class S3Medium: BucketMedium {
     package func remove(_ name: String) async throws(BlobStoreError) { try await client.delete(name) }
 
     package func names(in folder: String) async throws(BlobStoreError) -> [String] {
-        try await client.list(folder + "/", limit: 100_000) { String($0.dropFirst(folder.count + 1)) }
+        try await client.names(in: folder)
     }
 
     package func rest() -> Bool { true }

@@ -4,6 +4,8 @@ package struct S3Part: Sendable, Equatable {
     /// No more than the range's offset if the object ends before it.
     package let objectSize: Int64
 
+    init(bytes: [UInt8], objectSize: Int64) { (self.bytes, self.objectSize) = (bytes, objectSize) }
+
     /// Nil unless the response is exactly what was asked for: other bytes would pass for damage.
     init?(_ response: S3Response, at offset: Int64, count: Int) {
         if response.status == 416 {

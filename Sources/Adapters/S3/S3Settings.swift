@@ -11,7 +11,6 @@ package struct S3Settings: Sendable {
 
     /// How long requests wait for a service that is overloaded or silent, however many attempts that takes.
     package var busyFor = Duration.zero
-    private static let pauseMax: Duration = .seconds(4)
 
     /// How long Object Lock protects every object at least; zero without it.
     package var lockFor = Duration.zero
@@ -33,14 +32,6 @@ package struct S3Settings: Sendable {
     func pause(afterAttempt attempt: Int, elapsed: Duration, retryAfter: Duration?, draw: Double) -> Duration? {
         let pause = max(retryAfter ?? .zero, .milliseconds(25 << attempt) * (1 + draw))
         return attempt < attemptsMax && elapsed + pause <= Self.retryWithin ? pause : nil
-    }
-
-    /// The same for a busy service, which gets a last attempt at the deadline.
-    func pauseWhileBusy(afterAttempt attempt: Int, elapsed: Duration, retryAfter: Duration?, draw: Double) -> Duration?
-    {
-        guard elapsed < busyFor else { return nil }
-        let pause = min(.milliseconds(25 << min(attempt, 10)), Self.pauseMax) * (1 + draw)
-        return min(max(retryAfter ?? .zero, pause), busyFor - elapsed)
     }
 }
 

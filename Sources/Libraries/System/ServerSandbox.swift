@@ -6,6 +6,13 @@ package struct ServerSandbox: Sendable {
     package static let hasLandlock = quloud_has_landlock() == 1
     /// The kernel can limit its system calls.
     package static let hasSeccomp = quloud_has_seccomp() == 1
+    /// For the dynamic loader, the resolver and Go's runtime. Not all of /usr, where a data directory may be.
+    package static let systemFiles = [
+        "/bin", "/lib", "/lib64", "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/share/zoneinfo", "/dev/urandom",
+        "/etc/gai.conf", "/etc/host.conf", "/etc/hosts", "/etc/ld.so.cache", "/etc/localtime", "/etc/nsswitch.conf",
+        "/etc/resolv.conf", "/proc/self", "/proc/sys/net/core/somaxconn", "/sys/fs/cgroup",
+        "/sys/kernel/mm/transparent_hugepage",
+    ]
 
     /// Its working directory, which it may read.
     private let folder: String

@@ -7,15 +7,8 @@ actor LocalPlace: ServerPlace {
     private static let serverUser: UInt32 = 60999
     private static let store = "store"
     private static let lockMax: Duration = .seconds(10)
-    /// For the dynamic loader, the resolver and Go's runtime. Not all of /usr, where a data directory may be.
-    private static let systemFiles = [
-        // Where a script in `[broker] server` finds the server.
-        "/usr/sbin", "/usr/local/bin", "/usr/local/sbin",
-        "/bin", "/lib", "/lib64", "/usr/bin", "/usr/lib", "/usr/lib64", "/usr/share/zoneinfo", "/dev/urandom",
-        "/etc/gai.conf", "/etc/host.conf", "/etc/hosts", "/etc/ld.so.cache", "/etc/localtime", "/etc/nsswitch.conf",
-        "/etc/resolv.conf", "/proc/self", "/proc/sys/net/core/somaxconn", "/sys/fs/cgroup",
-        "/sys/kernel/mm/transparent_hugepage",
-    ]
+    /// With the folders where a script in `[broker] server` finds the server.
+    private static let systemFiles = ServerSandbox.systemFiles + ["/usr/sbin", "/usr/local/bin", "/usr/local/sbin"]
 
     private let executor = SerialQueueExecutor(label: "quloud.broker")
     nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
