@@ -15,6 +15,8 @@ quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs e2f
 quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 # Programs that read what dump writes, and a file system to restore onto.
 quloud_test_packages+=(libarchive-tools rclone)
+# Stores through rclone. The servers are only unpacked, and need the libraries.
+quloud_test_packages+=(openssh-client libwrap0 libxxhash0)
 # The household suite: routers, and the restrictions of the packaged service.
 quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3 strace)
 # Lines with a delay.

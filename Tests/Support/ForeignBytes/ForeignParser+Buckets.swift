@@ -39,6 +39,15 @@ extension ForeignParser {
             (try? S3Credentials(file: $0)) != nil
         },
         bucket("s3-address", "s3://bucket/some/prefix/") { BucketAddress(String(decoding: $0, as: UTF8.self)) != nil },
+        bucket("rclone-address", "rclone:box:some/path/") { RemoteAddress(String(decoding: $0, as: UTF8.self)) != nil },
+        bucket(
+            "rclone-settings", "[a]\ntype = union\nupstreams = \"b:x y\" b:z\n[b]\ntype = s3\nk_file = base64:AA==\n"
+        ) {
+            (try? RemoteSettings("a", copy: $0, from: "")) != nil
+        },
+        bucket("rclone-error", "read failed: <a>b</a>: 401 Unauthorized") {
+            RcloneFault(status: 500, text: String(decoding: $0, as: UTF8.self), hiding: ["secret"]) == .login
+        },
         bucket("s3-range", "bytes 0-99/1000") { S3Part.range(String(decoding: $0, as: UTF8.self)) != nil },
         bucket("s3-endpoint", "http://[::1]:3900/") { S3Endpoint(String(decoding: $0, as: UTF8.self)) != nil },
     ]
