@@ -25,10 +25,10 @@ FOLDERS = "etc", "home", "media", "mnt", "root", "run", "srv", "var/lib", "tmp"
 HELPER = "/run/quloud-helper/socket"
 SANDBOX = "/run/quloud-sandbox/socket"
 MODELS, ENGINE, POSTGRES = "/opt/models", "/opt/bfv", "/opt/postgres"
-NODE, DATABASES = "/opt/node", "/opt/databases"
+NODE, DATABASES, RCLONE = "/opt/node", "/opt/databases", "/opt/rclone"
 # Folders of the test machine that every machine sees, by the variables that name them.
 SHOWN = {"QULOUD_TEST_MODELS": MODELS, "QULOUD_TEST_BFV": ENGINE, "QULOUD_TEST_POSTGRES": POSTGRES,
-         "QULOUD_TEST_NODE": NODE, "QULOUD_TEST_DATABASES": DATABASES}
+         "QULOUD_TEST_NODE": NODE, "QULOUD_TEST_DATABASES": DATABASES, "QULOUD_TEST_RCLONE": RCLONE}
 INSTALL = """
     hostname {name}
     ip link set lo up
@@ -74,7 +74,7 @@ class Machine:
         self.home, self.name, self.root = home, name, internet.folder / f"machine{number}"
         self.address, self.port = home.lease(), f"port{number}"
         self.node, self.helper, self.history = None, None, []
-        self.sandbox = None
+        self.sandbox, self.rclone = None, None
         # Further variables for the service.
         self.variables = {}
         self._make_folders()
@@ -216,6 +216,10 @@ class Machine:
             time.sleep(0.01)
         self.namespaces.shell(f"chgrp quloud {path}; chmod 660 {path}")
         return listener
+
+    def offer_rclone(self):
+        """Commands use this socket too, also before the service has started."""
+        self.rclone = self.rclone or self._offer_socket("/run/quloud-rclone/socket", "quloud-rclone@", "--seqpacket")
 
     def start(self, is_set_up=True):
         """Returns when the node says that it is ready, as with Type=notify."""

@@ -120,7 +120,7 @@ class Internet:
                      (HERE / "unit.py", UNIT_RUNNER), (HERE / "systemctl.py", SYSTEMCTL),
                      *((PACKAGING / f"quloud.{name}", f"{UNITS}/{name}")
                        for name in ("quloud-helper@.service", "quloud-notice.service", "quloud-sandbox@.service",
-                                    "quloud-eject@.path", "quloud-eject@.service"))]
+                                    "quloud-rclone@.service", "quloud-eject@.path", "quloud-eject@.service"))]
             for name in "quloud", "quloud-worker":
                 files += [(PACKAGING / f"{name}.service", f"{UNITS}/{name}.service"),
                           (PACKAGING / f"{name}.sysusers", f"/usr/lib/sysusers.d/{name}.conf"),

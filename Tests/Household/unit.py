@@ -33,6 +33,8 @@ IGNORED = {
     "Nice", "OOMScoreAdjust",
     # These protect files that only root may write anyway.
     "ProtectKernelTunables", "ProtectControlGroups",
+    # No story looks at core files or System V objects.
+    "LimitCORE", "PrivateIPC",
 }
 DENIED_BY = {
     "PrivateDevices": ["@raw-io"], "ProtectClock": ["@clock"], "ProtectKernelModules": ["@module"],
@@ -42,13 +44,16 @@ DENIED_BY = {
 # Only these values are implemented.
 FIXED = {
     "ProtectSystem": "full", "ProtectHome": "read-only", "SystemCallArchitectures": "native", "PrivateNetwork": "yes",
+    "DynamicUser": "yes", "MountAPIVFS": "yes",
     **dict.fromkeys([*DENIED_BY, "NoNewPrivileges", "RestrictSUIDSGID", "RestrictRealtime", "LockPersonality"], "yes"),
 }
 APPLIED = {
     "User", "Group", "ExecStart", "ExecReload", "Environment", "LimitNOFILE", "UMask", "AmbientCapabilities",
     "CapabilityBoundingSet", "ProtectProc", "RestrictAddressFamilies", "SystemCallFilter", "SystemCallErrorNumber",
-    "ReadWritePaths", "ReadOnlyPaths", "LoadCredential",
+    "ReadWritePaths", "ReadOnlyPaths", "LoadCredential", "RootDirectory", "BindReadOnlyPaths", "TemporaryFileSystem",
 }
+# From the range that systemd has for these.
+DYNAMIC_USER = pwd.struct_passwd(("dynamic", "x", 61234, 61234, "", "/", "/usr/sbin/nologin"))
 # CLONE_NEWNS, NEWCGROUP, NEWUTS, NEWIPC, NEWUSER, NEWPID and NEWNET.
 NAMESPACE_FLAGS = [0x20000] + [1 << bit for bit in range(25, 31)]
 # Calls that take a file mode, with its position.
@@ -77,6 +82,26 @@ def words(service, key):
 
 def mount(*arguments):
     subprocess.run(["mount", *arguments], check=True)
+
+
+def change_root(service, unit):
+    root = Path(service["RootDirectory"][-1])
+    # The second stage of this script runs in there.
+    for word in *words(service, "BindReadOnlyPaths"), "/proc", "/dev", __file__, unit:
+        source = Path(word.removeprefix("-"))
+        target = root / source.relative_to("/")
+        if word.startswith("-") and not source.exists():
+            continue
+        (target if source.is_dir() else target.parent).mkdir(parents=True, exist_ok=True)
+        if not target.exists():
+            target.touch()
+        mount("--rbind", "-o", "ro", source, target)
+    for word in words(service, "TemporaryFileSystem"):
+        path, options = word.split(":")
+        (root / path[1:]).mkdir(exist_ok=True)
+        mount("-t", "tmpfs", "-o", options, "temporary", root / path[1:])
+    os.chroot(root)
+    os.chdir("/")
 
 
 def restrict_files(service):
@@ -115,7 +140,9 @@ def become_user(service, command):
     def capabilities(key):
         return ",".join(["-all"] + ["+" + name.removeprefix("CAP_").lower() for name in words(service, key)])
 
-    user = pwd.getpwnam(service["User"][-1])
+    is_dynamic = "DynamicUser" in service
+    user = DYNAMIC_USER if is_dynamic else pwd.getpwnam(service["User"][-1])
+    groups = [f"--regid={user.pw_gid}", "--clear-groups"] if is_dynamic else [f"--regid={service['Group'][-1]}", "--init-groups"]
     files = min(int(service["LimitNOFILE"][-1]), resource.getrlimit(resource.RLIMIT_NOFILE)[1])
     resource.setrlimit(resource.RLIMIT_NOFILE, (files, files))
     os.umask(int(service["UMask"][-1], 8))
@@ -126,7 +153,7 @@ def become_user(service, command):
     launcher = ["unshare", "--net"] if "PrivateNetwork" in service else []
     os.execvp("env", [
         "env", *launcher,
-        "setpriv", f"--reuid={user.pw_uid}", f"--regid={service['Group'][-1]}", "--init-groups",
+        "setpriv", f"--reuid={user.pw_uid}", *groups,
         f"--inh-caps={ambient}", f"--ambient-caps={ambient}", f"--bounding-set={capabilities('CapabilityBoundingSet')}",
         *["--no-new-privs"] * ("NoNewPrivileges" in service), *command])
 
@@ -200,6 +227,8 @@ def main(unit, directive, stage="root"):
     service = read_service(unit)
     if stage == "root":
         load_credentials(service)
+        if "RootDirectory" in service:
+            change_root(service, unit)
         restrict_files(service)
         # The filter comes last: it forbids changing the user.
         become_user(service, [sys.executable, "-B", __file__, unit, directive, "user"])

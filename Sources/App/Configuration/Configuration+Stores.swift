@@ -36,8 +36,9 @@ extension Configuration {
 extension Configuration.Store {
     package var site: StoreSite {
         var site = StoreSite(place)
+        if !site.isDisk { site.credentialsFile = credentialsFile }
         guard site.isBucket else { return site }
-        (site.endpoint, site.region, site.credentialsFile) = (endpoint, region, credentialsFile)
+        (site.endpoint, site.region) = (endpoint, region)
         (site.lockSeconds, site.asOf) = (lockFor.components.seconds, Int64(asOf))
         return site
     }
@@ -53,9 +54,13 @@ extension Configuration.Store {
     }
 
     /// A guess from the endpoint: false for a disk, and for an address or a name of the local network.
-    package var isFarAway: Bool {
-        let authority = S3Endpoint(endpoint)?.description.drop { $0 != "/" }.dropFirst(2)
-        guard let host = authority.flatMap({ HostAndPort(String($0), defaultPort: 443) })?.host else { return false }
+    package var isFarAway: Bool { S3Endpoint(endpoint).map { Self.isFarAway($0.description) } ?? false }
+
+    /// - Parameter server: a host, or a URL.
+    package static func isFarAway(_ server: String) -> Bool {
+        let rest = server.firstRange(of: "://").map { server[$0.upperBound...] } ?? server[...]
+        let authority = rest.prefix { $0 != "/" }.split(separator: "@").last ?? ""
+        guard let host = HostAndPort(String(authority), defaultPort: 443)?.host else { return false }
         let endings = [".local", ".lan", ".home", ".internal", ".home.arpa", ".localhost", ".fritz.box"]
         let beginnings = ["127.", "10.", "192.168.", "169.254."] + (16...31).map { "172.\($0)." }
         if host.contains(":") { return !["::1", "fc", "fd", "fe80"].contains(where: host.hasPrefix) }
@@ -75,11 +80,16 @@ extension Configuration.Store {
 
     /// What does not fit together, apart from a missing id.
     package var complaints: [String] {
+        guard site.kind != .remote else {
+            let isOfBucket = !endpoint.isEmpty || lockFor > .zero || asOf > 0
+            return (isOfBucket ? ["an endpoint, a lock and a date are only for a bucket"] : [])
+                + (credentialsFile.isEmpty ? ["a remote needs credentials; add it with `quloud stores add`"] : [])
+        }
         guard site.isBucket else {
             let isOfBucket = !endpoint.isEmpty || !credentialsFile.isEmpty || lockFor > .zero || asOf > 0
             return (place.isEmpty ? ["needs a place"] : [])
                 + (isOfBucket ? ["an endpoint, credentials, a lock and a date are only for a bucket"] : [])
-                + (counts ? ["only a bucket can count towards the replication factor"] : [])
+                + (counts ? ["only a bucket or a remote can count towards the replication factor"] : [])
         }
         return (endpoint.isEmpty ? ["a bucket needs an endpoint"] : [])
             + (credentialsFile.isEmpty ? ["a bucket needs credentials"] : [])

@@ -9,9 +9,14 @@ extension ConfigurationKey {
         },
         .text(
             store, "place", \.store.place,
-            "The absolute path at which the disk is mounted, or a bucket such as \"s3://bucket/prefix\"."
+            "The absolute path at which the disk is mounted, a bucket such as \"s3://bucket/prefix\", or a remote such "
+                + "as \"rclone:box:backups\"."
         ) {
-            $0.hasPrefix("/") || BucketAddress($0) != nil
+            guard StoreKind(place: $0) != .remote else {
+                return RemoteAddress($0) != nil
+                    ? nil : "is not a remote such as \"rclone:box:backups\"; options belong into `rclone config`"
+            }
+            return $0.hasPrefix("/") || BucketAddress($0) != nil
                 ? nil
                 : "is neither an absolute path nor a bucket such as \"s3://bucket/prefix\", with letters, digits, "
                     + "\".\", \"-\" and \"_\""
@@ -37,13 +42,16 @@ extension ConfigurationKey {
         },
         .path(
             store, "credentials_file", \.store.credentialsFile,
-            "A file with the bucket's \"aws_access_key_id\" and \"aws_secret_access_key\". Mode 0600."),
+            """
+            A file with the bucket's "aws_access_key_id" and "aws_secret_access_key", or the copy of a remote's \
+            settings that `quloud stores add` makes. Mode 0600.
+            """),
         .flag(
             store, "counts", \.store.counts,
-            "Whether the bucket's replica counts towards [owner] replicas, so that holders get one replica fewer."),
+            "Whether a bucket or remote counts towards [owner] replicas, so that holders get one replica fewer."),
         .number(
             store, "sample_percent", \.store.samplePercent, in: 0...100,
-            "The share of a bucket that checks may download in a month."),
+            "The share of a bucket or remote that checks may download in a month."),
         .duration(
             store, "lock_for", \.store.lockFor, in: .zero...(.seconds(366 * 86_400)),
             """

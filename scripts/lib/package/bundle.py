@@ -29,6 +29,7 @@ UNITS = {
                                            "quloud-mail.path", "quloud-mail.service", "quloud-helper.socket",
                                            "quloud-helper@.service", "quloud-notice.service",
                                            "quloud-sandbox.socket", "quloud-sandbox@.service",
+                                           "quloud-rclone.socket", "quloud-rclone@.service",
                                            "quloud-eject@.path", "quloud-eject@.service")},
 }
 # What the libraries look for, and a rescue system lacks.

@@ -14,6 +14,7 @@ struct Main {
         if let status = HelperService.run() { exit(status) }
         if let status = await StartNotice.run() { exit(status) }
         if let status = await BrokerService.run() { exit(status) }
+        if let status = await RcloneService.run() { exit(status) }
         if let status = await SandboxService.run() { exit(status) }
         exit(await run())
     }

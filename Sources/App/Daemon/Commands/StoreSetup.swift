@@ -7,6 +7,7 @@ import QuloudFiles
 import QuloudOwner
 import QuloudPresentation
 import QuloudRuntime
+import QuloudS3
 import QuloudServices
 import QuloudSystem
 
@@ -178,6 +179,7 @@ package struct StoreSetup: Sendable {
         let disk = medium as? DiskMedium
         var prepared = Prepared(store: store, isNew: true, warnings: warnings, sealedBytes: key.sealedBytes) {
             await disk?.undoCreation()
+            await (medium as? RcloneMedium)?.undoCreation()
         }
         prepared.store.id = key.id
         do {

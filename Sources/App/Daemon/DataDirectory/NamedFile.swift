@@ -59,7 +59,8 @@ extension Configuration {
         stores.enumerated().filter { !$1.site.isDisk }.map { index, store in
             NamedFile(
                 name: .init(.bucketKey, store.id), path: store.credentialsFile,
-                purpose: "the access key of store \(store.name)", home: directory.credentialsFile(of: store),
+                purpose: "the \(store.site.isBucket ? "access key" : "rclone configuration") of store \(store.name)",
+                home: directory.credentialsFile(of: store),
                 setting: ("credentials_file", ConfigurationKey.storeKeys, index), isSaved: owner.savesBucketKeys,
                 hint: "run `quloud stores edit \(Wording.argument(store.name)) --credentials FILE`")
         }

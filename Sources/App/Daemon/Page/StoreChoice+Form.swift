@@ -12,6 +12,14 @@ extension StoreChoice {
         let isDisk = StoreSite(wanted.place.stripped).isDisk
         var store = known.first { isDisk && $0.name == name && $0.site.isDisk } ?? Configuration.Store()
         try store.set("place", to: wanted.place.stripped)
+        // Its settings would choose what a program on this machine does.
+        guard store.site.kind != .remote else {
+            throw Failure(
+                .usage, "a remote cannot be set up in the browser",
+                hint:
+                    "run `sudo quloud stores add NAME \(Wording.argument(store.place))`, or `sudo quloud recover` with --from"
+            )
+        }
         try store.set("name", to: name ?? (store.site.isBucket ? "cloud" : "disk"))
         guard store.site.isBucket else {
             self.init(store)

@@ -86,7 +86,7 @@ package struct StoreCheck: Sendable {
 
     /// - Parameter keyFile: of a store that was just made; nil for one that was there, which is only read.
     func tryRecovery(from id: NodeID, keyFile: [UInt8]?) async throws {
-        let medium = try store.site.medium(credentials: choice.credentials)
+        let medium = try choice.medium()
         defer { medium.close() }
         let trial = StoreTrial(on: medium, at: store.site)
         try await explained {

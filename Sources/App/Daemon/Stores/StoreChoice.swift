@@ -11,11 +11,23 @@ import QuloudSystem
 package struct StoreChoice: Sendable, Equatable {
     package var store: Configuration.Store
     /// The content of a credentials file, of which the node keeps its own copy.
-    package var credentials: [UInt8]?
+    package var credentials: [UInt8]? {
+        get { given?.value }
+        set { given = newValue.map { Latest($0) } }
+    }
+    /// rclone may replace a token before the node has made that copy.
+    private var given: Latest<[UInt8]>?
 
     package init(_ store: Configuration.Store, credentials: [UInt8]? = nil) {
-        (self.store, self.credentials) = (store, credentials)
+        self.store = store
+        self.credentials = credentials
     }
+
+    package static func == (first: Self, second: Self) -> Bool {
+        first.store == second.store && first.credentials == second.credentials
+    }
+
+    func medium() throws -> any StoreMedium { try store.site.medium(credentials: given) }
 
     /// What is there now.
     struct Content: Sendable {
@@ -31,7 +43,7 @@ package struct StoreChoice: Sendable, Equatable {
     func look() async throws -> Content {
         if let complaint = store.complaints.first { throw Failure(.usage, complaint, hint: "see `quloud help stores`") }
         if store.site.isDisk { try await StoreCheck.onDisk(store.place) { try requireFolder() } }
-        let medium = try store.site.medium(credentials: credentials)
+        let medium = try medium()
         do throws(BlobStoreError) {
             guard let id = try await medium.identity() else {
                 return Content(medium: medium, id: nil, keyFile: nil, isExport: false)
@@ -71,7 +83,7 @@ package struct StoreChoice: Sendable, Equatable {
     /// Copies the credentials to where the node can read them, and names that file in `store`.
     func keepCredentials(for store: inout Configuration.Store, in directory: DataDirectory) throws {
         guard let credentials else { return }
-        let key = try S3Credentials(file: credentials).file
+        let key = store.site.isBucket ? try S3Credentials(file: credentials).file : credentials
         try DataDirectory(path: directory.credentials).create()
         store.credentialsFile = directory.credentialsFile(of: store)
         try KeyFile.write(key, to: Array(store.credentialsFile.utf8), replacing: true)
@@ -91,6 +103,11 @@ package struct StoreChoice: Sendable, Equatable {
                     ? "there was no store in \(store.place) yet at that time"
                     : "the store in \(store.place) was deleted, but the bucket has its old versions",
                 hint: "use --as-of TIME, with a time after the last good backup and before the damage")
+        }
+        guard store.site.kind != .remote else {
+            return Failure(
+                .notFound, "there is no store in \(store.place)",
+                hint: "check the path; in a copy of a disk, that ends in /\(DiskMedium.folderName)")
         }
         let doubt = "; the node cannot list old versions, so if it was deleted, allow the key s3:ListBucketVersions"
         return Failure(
@@ -116,6 +133,6 @@ package struct StoreChoice: Sendable, Equatable {
 }
 
 extension DataDirectory {
-    /// The node's copies of its buckets' credentials.
+    /// The node's copies of its stores' credentials.
     var credentials: String { path + "/credentials" }
 }

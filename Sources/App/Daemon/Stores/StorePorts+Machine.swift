@@ -25,8 +25,15 @@ extension StorePorts {
 
 extension StoreSite {
     /// - Parameter credentials: instead of the content of its file.
-    func medium(credentials given: [UInt8]? = nil) throws -> any StoreMedium {
-        guard isBucket else { return DiskMedium(place) }
+    func medium(credentials given: Latest<[UInt8]>? = nil) throws -> any StoreMedium {
+        switch kind {
+        case .disk: DiskMedium(place)
+        case .bucket: try bucketMedium(given: given?.value)
+        case .remote: try remoteMedium(given: given)
+        }
+    }
+
+    private func bucketMedium(given: [UInt8]?) throws -> S3Medium {
         guard let address = BucketAddress(place), let endpoint = S3Endpoint(endpoint) else {
             throw Failure(.usage, "\(place) needs an endpoint", hint: "see `quloud help stores`")
         }

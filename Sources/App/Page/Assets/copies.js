@@ -47,7 +47,7 @@ function destinationNote(destination) {
   }
   const trouble = TROUBLES[store.destination?.state ?? ""];
   if (trouble) return badge("attention", trouble);
-  const kind = store.bucket ? "bucket" : store.place.startsWith("/") ? "disk" : "remote";
+  const kind = store.place.startsWith("/") ? "disk" : /^s3:/i.test(store.place) ? "bucket" : "remote";
   return [kind, store.isOffSite ? "off site" : isAway(store) && store.state].filter(Boolean).join(", ");
 }
 

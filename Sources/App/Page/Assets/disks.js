@@ -85,7 +85,15 @@ export async function addStore(isBucket, title = isBucket ? "Add a bucket" : "Ad
 
 /** @type {() => Child} */
 export function addStoreButtons() {
-  return [button("Add a disk", () => addStore(false)), button("Add a bucket", () => addStore(true))];
+  return [button("Add a disk", () => addStore(false)), button("Add a bucket", () => addStore(true)), button("Other servers", explainRemotes)];
+}
+
+function explainRemotes() {
+  return show("SFTP, WebDAV and cloud drives", [
+    h("p", {}, "Anything that rclone reaches can be a store. Adding one needs a terminal on this machine."),
+    h("p", {}, prose("Install rclone, and set the server up with `rclone config`.")),
+    h("p", {}, prose("Then run `sudo quloud stores add NAME rclone:REMOTE:PATH`, and the store appears here.")),
+  ]);
 }
 
 /** @type {() => Promise<void>} */

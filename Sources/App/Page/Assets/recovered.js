@@ -71,7 +71,7 @@ function networkCard(network, supply) {
 /** @type {(source: AwaitedSource, network: FormerNetwork | undefined, supply: Supply) => HTMLElement} */
 function sourceCard(source, network, supply) {
   const { id, kind, name, place, problem, needsNetwork } = source;
-  const title = { disk: `The disk ${name}`, bucket: `The bucket ${name}`, member: `The member ${name}`, network: "The other holders" }[kind];
+  const title = { disk: `The disk ${name}`, bucket: `The bucket ${name}`, remote: `The remote ${name}`, member: `The member ${name}`, network: "The other holders" }[kind];
   /** @type {(label: string, work: () => unknown, style?: string) => HTMLElement} */
   const action = (label, work, style) => button(label, work, { "aria-label": `${label}: ${name}`, class: style });
   const giveUp = action("Give up", () => dialog(`Give up ${name}?`,
@@ -86,6 +86,10 @@ function sourceCard(source, network, supply) {
   if (kind === "bucket") {
     return entry(title, [quiet(`It is ${place} at ${source.endpoint}. You need an access key for it.`), why],
       action("Enter a key", () => dialog(`Read the bucket ${name}`, bucketFields(source), "Read", supply, store)), giveUp);
+  }
+  if (kind === "remote") {
+    const steps = `It is ${place}. In a terminal, set it up with \`rclone config\`, and run \`sudo quloud stores add ${name} ${place}\`.`;
+    return entry(title, [quiet(prose(steps)), why], giveUp);
   }
   if (needsNetwork) return entry(title, quiet("It can be asked once this machine is back in your network."), giveUp);
   const advice = network?.isResumed ? "It has to be switched on, and the address that it had for the lost machine has to lead to this one." : "It has to be switched on.";

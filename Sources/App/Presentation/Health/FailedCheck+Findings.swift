@@ -21,9 +21,12 @@ extension StoreStatus {
         let text =
             "store \(SafeText.line(name)) has lost or damaged \(HumanText.count(failures, "replica or file", "replicas or files")) in the last 30 days"
         let cause =
-            bucket == nil
-            ? "check the disk and its cable, for example with smartctl"
-            : "check the server's disks if it is yours, the bucket's lifecycle rules, and who else has its key"
+            switch kind {
+            case .disk: "check the disk and its cable, for example with smartctl"
+            case .bucket:
+                "check the server's disks if it is yours, the bucket's lifecycle rules, and who else has its key"
+            case .remote: "check the server's disks if it is yours, and who else has its login"
+            }
         guard let lostAt else {
             return Finding(
                 .note, .ownStoreDamaged, of: name, "\(text); a full audit has passed since",

@@ -56,6 +56,11 @@ package struct BlankSheet: Encodable, Sendable {
             let wanted = store.uuid == nil ? "Its label and UUID (see `lsblk --fs`), and where it is kept:" : nil
             return Line(text: text, blank: wanted ?? "The disk is kept at")
         }
+        guard store.kind == .bucket else {
+            return Line(
+                text: "\(store.name), the remote \(store.place)",
+                blank: "Its server or provider, and where the login is kept:")
+        }
         return Line(
             text: "\(store.name), the bucket \(store.place) at \(bucket.endpoint)",
             blank: "The provider's login is kept at")

@@ -94,12 +94,15 @@ package struct RecoveryInstructions: Sendable, Equatable {
             let lead = steps.isEmpty ? "To recover from" : "Or, to recover from"
             let from = "\(program) recover --from \(Wording.argument(store.place))"
             let options = "--endpoint \(Wording.argument(store.endpoint)) --region \(Wording.argument(store.region))"
-            steps.append(
-                store.isBucket
-                    ? step(
-                        "\(lead) the bucket, get an access key from its provider and run:",
-                        "\(from) \(options) --credentials FILE")
-                    : step("\(lead) the disk, mount it and run:", from))
+            switch store.kind {
+            case .disk: steps.append(step("\(lead) the disk, mount it and run:", from))
+            case .bucket:
+                let text = "\(lead) the bucket, get an access key from its provider and run:"
+                steps.append(step(text, "\(from) \(options) --credentials FILE"))
+            case .remote:
+                let text = "\(lead) the remote, install rclone, set the remote up again with `rclone config`, and run:"
+                steps.append(step(text, from))
+            }
         }
         if !disks.isEmpty { steps.append(Step(text: Self.oldPhrase)) }
         steps.append(step("Start the node:", isService ? "systemctl start \(program)" : "quloud node"))
@@ -156,7 +159,10 @@ package struct RecoveryInstructions: Sendable, Equatable {
                 "Choose “It had joined a friend”, and enter the invitation and the phrase.",
             ]
         case .undecided:
-            let places = stores.map(\.site).map {
+            // The wizard takes no configuration for rclone.
+            let sites = stores.map(\.site).filter { $0.kind != .remote }
+            guard stores.isEmpty || !sites.isEmpty else { return [] }
+            let places = sites.map {
                 $0.isBucket ? "\($0.place) at \($0.endpoint)" : "the disk that was on \($0.place)"
             }
             return [open]

@@ -14,7 +14,7 @@ extension Failure {
             case .busy, .unresponsive, .unreachable:
                 "check the disk, mount or service; a running node resumes by itself once it responds"
             case .unreadable: "check the disk or service; a running node keeps trying"
-            case nil where error.kind == .full: "free some space there, or raise the bucket's cap, and try again"
+            case nil where error.kind == .full: "free some space there, or raise its cap or quota, and try again"
             case .refused, .readOnly, nil: "`quloud help stores` explains the settings of a store"
             }
         self.init(.failed, error.description, hint: hint)
@@ -25,8 +25,9 @@ extension Failure {
             self.init(ofStore: error)
             return
         }
+        let what = store.site.isBucket ? "set a new key" : "give the node a corrected rclone.conf"
         let newKey =
-            "to set a new key, run `sudo quloud stores edit \(Wording.argument(store.name)) --credentials FILE`"
+            "to \(what), run `sudo quloud stores edit \(Wording.argument(store.name)) --credentials FILE`"
         let newOwner = "run `\(store.addCommand)` to give it to the node's user"
         self.init(.failed, error.description, hint: store.site.isDisk ? newOwner : newKey)
     }
@@ -59,7 +60,9 @@ extension Failure {
         return Failure(
             .notFound, "\(store.site.place) \(isTaken ? "contains another store" : "no longer contains the store")",
             hint: (store.site.isBucket ? oldVersions : "")
-                + (isTaken ? "to start again, remove the store and add one with a new prefix" : again))
+                + (isTaken
+                    ? "to start again, remove the store and add one with a new \(store.site.isBucket ? "prefix" : "path")"
+                    : again))
     }
 }
 

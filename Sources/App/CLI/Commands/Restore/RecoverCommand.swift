@@ -89,9 +89,9 @@ struct RecoverCommand: Command {
               --broker ADDRESS    nats://HOST:PORT or tls://HOST:PORT (default: as configured)
               --listen ADDRESS    address for the new broker if the lost machine was the broker host; for
                                   example 0.0.0.0:4222. The other members reconnect automatically
-              --from PLACE        recover from the own store in a folder such as /mnt/usb or a bucket such as
-                                  s3://backups/nas, or from a disk that a friend handed back. Nothing is
-                                  written there. Can be repeated
+              --from PLACE        recover from the own store in a folder such as /mnt/usb, a bucket such as
+                                  s3://backups/nas or a remote such as rclone:box:nas, or from a disk that a
+                                  friend handed back. Nothing is written there. Can be repeated
             \(StoreOptions.sourceHelp)
               --from ADDRESS      recover directly from a holder at HOST or HOST:PORT, without the
                                   broker. The holder must run `quloud friends admit`. Can be repeated
@@ -117,6 +117,7 @@ struct RecoverCommand: Command {
             Examples:
               quloud recover --from /mnt/usb
               quloud recover --from s3://backups/nas --endpoint https://s3.example --credentials key.txt
+              quloud recover --from rclone:box:nas
               quloud recover --without usb2
               quloud recover --listen 0.0.0.0:4222
               quloud recover --broker tls://nas.example:4222 --user quloud --password-file broker.password
@@ -148,9 +149,7 @@ struct RecoverCommand: Command {
         command.oldWordsFile = arguments.value("old-words-file")
         command.places = arguments.values("from").map(\.text).filter(StoreOptions.isPlace)
         command.storeOptions = try StoreOptions(arguments, isOwn: false)
-        if !command.places.contains(where: { StoreSite($0).isBucket }), !command.storeOptions.isEmpty {
-            throw UsageError("these options are for --from s3://BUCKET/PREFIX", hint: arguments.helpHint)
-        }
+        try command.storeOptions.require(among: command.places, arguments)
         let addresses = arguments.values("from").filter { !StoreOptions.isPlace($0.text) }
         command.rescuers = try addresses.map { value throws(UsageError) in
             guard let address = HostAndPort(value.text, defaultPort: HostAndPort.linkPort) else {
@@ -199,7 +198,7 @@ extension RecoverCommand {
         let oldWords = try await BlockingPool(label: "quloud.words", width: 1).run {
             try oldWordsFile.map { try WordsInput.read(Words(file: $0), session) }
         }
-        let stores = try places.map { try storeOptions.source(at: $0, session) }
+        let stores = try places.map { try storeOptions.source(at: $0, among: places, session) }
         let report = try await session.watching { reporter in
             try await QuloudNode.recover(
                 words: words, oldWords: oldWords, request, from: rescuers, stores: stores,

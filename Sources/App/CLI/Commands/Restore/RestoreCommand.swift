@@ -91,9 +91,7 @@ struct RestoreCommand: Command {
             throw UsageError("--assume-excludes is for --delete", hint: arguments.helpHint)
         }
         let (place, storeOptions) = (arguments.value("from"), try StoreOptions(arguments, isOwn: false))
-        if !StoreSite(place ?? "").isBucket, !storeOptions.isEmpty {
-            throw UsageError("these options are for --from s3://BUCKET/PREFIX", hint: arguments.helpHint)
-        }
+        try storeOptions.require(among: [place ?? ""], arguments)
         if arguments.flag("all") {
             try arguments.refuse(["include", "exclude", "delete"], with: "--all")
             guard try arguments.nextPathIfAny("SNAPSHOT") == nil else {
