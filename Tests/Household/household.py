@@ -29,6 +29,7 @@ import database_releases
 import delegate
 import disasters
 import discovery
+import disk_life
 import earned_green
 import export_restore
 import extensions
@@ -85,7 +86,7 @@ STORIES = {
     "store-states": store_states.story, "member-disk": member_disk.story,
     **all_sources.STORIES, **old_phrase.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
-    **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES,
+    **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES, **disk_life.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
@@ -112,7 +113,7 @@ SHORT_FORM = [
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "undo", "one-port", "broker-crash",
-    "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "rejoin-wizard",
+    "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "disk-life", "rejoin-wizard",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

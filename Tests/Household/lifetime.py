@@ -11,6 +11,7 @@ import full_stores
 import lifetime_files as files
 import peers
 import readme
+from disks import Disk
 from fleet import Failed
 from lifetime_figures import Figures
 from lifetime_files import LONG, SHORT
@@ -76,6 +77,12 @@ def a_film_fills_the_disk(home):
 
 def the_first_nights_pass(home):
     home.nights_pass(home.size.nights // 3)
+
+
+def the_disk_has_a_forecast(home):
+    space = home.status()["owner"]["stores"][0]["space"]
+    expect(space["ownBytes"] >= home.status()["owner"]["sealedBytes"], f"the gauge shows the backups: {space}")
+    expect(0 < space.get("growthBytes", 0) < space["ownBytes"] // 20, f"the nights count as growth, and the first backup does not: {space}")
 
 
 def the_catalog_is_lost_and_recovered_from_the_disk(home):
@@ -307,6 +314,22 @@ def retention_and_prune_have_freed_space(home):
     home.figures.record(home, "after the years")
 
 
+def the_disk_is_replaced_by_a_larger_one(home):
+    """Twice, because the later events know the disk as usb."""
+    nas, old = home.nas, home.disk
+    spare = Disk(home.internet, "spare", megabytes=old.image.stat().st_size >> 20)
+    spare.plug(nas, "/mnt/spare")
+    nas.sudo("quloud stores add spare /mnt/spare")
+    nas.sudo("quloud stores replace usb spare")
+    old.unplug()
+    home.disk = Disk(home.internet, "larger", megabytes=2 * old.image.stat().st_size >> 20)
+    home.disk.plug(nas)
+    nas.sudo("quloud stores add usb /mnt/usb")
+    nas.sudo("quloud stores replace spare usb")
+    spare.unplug()
+    home.await_green()
+
+
 def the_nightly_dump_comes_back_empty(home):
     nas = home.nas
     nas.write(DUMP, DUMP_HEADING + DUMP_ROWS + DUMP_ENDING)
@@ -352,6 +375,7 @@ EVENTS = [
     the_clock_is_eleven_months_ahead_for_a_night,
     ada_adds_a_bucket,
     more_nights_pass,
+    the_disk_has_a_forecast,
     the_machine_is_recovered_from_the_bucket_alone,
     the_disk_is_taken_up_without_a_second_copy,
     the_disk_hangs_for_a_night,
@@ -367,12 +391,13 @@ EVENTS = [
     lost_packs_are_found_and_replaced,
     the_remaining_years_pass,
     retention_and_prune_have_freed_space,
+    the_disk_is_replaced_by_a_larger_one,
     the_nightly_dump_comes_back_empty,
     the_machine_is_recovered_from_the_disk_alone,
     the_last_good_dump_is_back,
 ]
-# Each takes minutes at any size. The story store-states has both faults, on less data.
-LONG_FORM_ONLY = [the_disk_hangs_for_a_night, the_disk_is_emptied_by_mistake]
+# Each takes minutes at any size. The stories store-states and disk-life have them on less data.
+LONG_FORM_ONLY = [the_disk_hangs_for_a_night, the_disk_is_emptied_by_mistake, the_disk_is_replaced_by_a_larger_one]
 
 
 def live(home, events=EVENTS):

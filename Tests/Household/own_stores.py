@@ -314,8 +314,6 @@ def full_disk(internet):
         big.plug(nas, "/mnt/big")
         for line in manual.commands("docs/disks-and-buckets.md", "Replace a disk"):
             nas.sudo(line)
-            if line.endswith("quloud stores"):
-                catches_up(nas, "big")
         disk.unplug()
         nas.sudo("quloud restore latest /srv/second --to /srv/again")
         expect(nas.path("/srv/again/srv/second").read_bytes() == nas.path("/srv/second-moved").read_bytes(),

@@ -292,6 +292,8 @@ class Tour:
         self.sudo("quloud stores add usb /mnt/usb").says("on the same disk")
         try:
             self.sudo("quloud stores edit usb --away-max 30d")
+            self.sudo("quloud stores room usb").says("replace it with a larger disk")
+            self.sudo("quloud stores replace usb big", 10).says("add the new disk first")
             self.sudo("quloud stores eject usb").says("usb is up to date")
             self.sudo("quloud stores").says("ejected")
             self.sudo("quloud stores convert cloud", None).says("bucket.toml")

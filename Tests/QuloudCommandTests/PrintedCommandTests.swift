@@ -32,6 +32,15 @@ import Testing
         #expect(count > 300)
     }
 
+    /// Most such texts cannot know whether the owner has any holder, so they use `Wording.connectAll`.
+    @Test func noHintTellsAnOwnerToStartHolders() throws {
+        let root = Checkout.root + "/Sources"
+        let advice = try Regex("start (the|all|any offline|more|your) holders|bring all holders")
+        for file in try FileManager.default.subpathsOfDirectory(atPath: root) where file.hasSuffix(".swift") {
+            #expect(try !String(contentsOfFile: "\(root)/\(file)", encoding: .utf8).contains(advice), "\(file)")
+        }
+    }
+
     /// With their real arguments, as the conformance table has collected them.
     @Test func theHintsAboutDestinationsParse() async throws {
         let bundle = try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")

@@ -48,7 +48,7 @@ private final class Node: OperationRunner {
         "settings", "sets/add", "sets/edit", "channels/add", "channels/edit", "members/invite", "shares/create",
         "password", "phrase",
         "phrase/verify", "restores/start", "restores/preview", "shares/open", "stores/add", "dumps/connect",
-        "sets/excludes", "sets/forecast", "undelete",
+        "sets/excludes", "sets/forecast", "undelete", "stores/eject", "stores/resume", "stores/edit", "stores/keep",
     ])
     func theTokenGainsNoRights(path: String) async throws {
         #expect(try await status(path, key: Self.token) == 403)
@@ -60,6 +60,8 @@ private final class Node: OperationRunner {
         ("members/invite", #""name":"a","replaces":true,"#),
         ("restores/undo", #""restore":"a","#), ("staging/clear", ""), ("friends-data/move", #""disk":"/a","#),
         ("members/join", #""invitation":"a","#), ("accept", #""set":"a","#),
+        ("stores/room", #""name":"a","kind":"unneeded","#), ("stores/replace", #""name":"a","by":"b","#),
+        ("stores/remove", #""name":"a","#), ("accept-losses", ""),
         ("recovery/without", #""name":"a","#),
         ("prune", #""dropsUnfinished":true,"#),
         ("pin", #""snapshots":["a"],"isPinned":false,"#),

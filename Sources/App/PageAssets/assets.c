@@ -126,6 +126,9 @@ static const struct {
     {"state.js", (text){
 #embed "../Page/Assets/state.js" suffix(, 0)
     }},
+    {"stores.js", (text){
+#embed "../Page/Assets/stores.js" suffix(, 0)
+    }},
     {"strangers.js", (text){
 #embed "../Page/Assets/strangers.js" suffix(, 0)
     }},

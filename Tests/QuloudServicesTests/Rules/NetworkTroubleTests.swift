@@ -137,6 +137,7 @@ import Testing
         ImportSnapshotRequest.name, ExportRequest.name, CardAuditRequest.name, AddDelegateRequest.name,
         RevokeDelegateRequest.name, LeaveRequest.name, EntryStatusRequest.name, EjectStoreRequest.name,
         UndoableRestoreRequest.name, RestoreChangesRequest.name, SpareStrangersRequest.name, OverwriteRequest.name,
+        RoomRequest.name, MakeRoomRequest.name, ReplaceStoreRequest.name,
     ]
 
     @Test func everyOperationHasARow() {

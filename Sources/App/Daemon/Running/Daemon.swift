@@ -83,6 +83,16 @@ package struct Daemon: Sendable {
                 await untilCancelled()
                 return nil
             }
+            group.addTask {
+                var runner = runner
+                runner.origin = .schedule
+                let administration = file.map {
+                    PageAdministration(of: runner, file: $0, directory: environment.directory, reloader: reloader)
+                }
+                await administration?.finishReplacements(of: node)
+                await untilCancelled()
+                return nil
+            }
             defer { group.cancelAll() }
             return await group.next() ?? nil
         }

@@ -67,6 +67,15 @@ const prune = () => button("Free space", async () => {
   await ask("Prune what no snapshot needs?", h("p", {}, text), "Prune", () => start("prune", { dropsUnfinished: true }, "pruning has started"));
 });
 
+/** @type {(label: string) => Remedy} */
+const openStore = (label) => (about, finding) => !location.hash.startsWith(address("settings/store")) && link(label, "settings/store", "name")(about, finding);
+
+/** @type {Remedy} */
+const acceptLoss = () => button("Accept the loss", async () => {
+  const text = "The node first repairs what it can. It then stops reporting the data that has no copy left, and the snapshots that need it stay incomplete.";
+  await ask("Accept the loss?", h("p", {}, text), "Accept", () => start("accept-losses", {}, "the repair has started"));
+});
+
 /** @type {Remedy} */
 const goOnWithout = (_, { about: name }) => button("Go on without it", async () => {
   const text = "Do this only if it is gone for good, or has no newer backups than those that are listed now. "
@@ -105,13 +114,16 @@ const REMEDIES = [
   ["backup_partial", link("Show the files", "backups/set", "name")],
   ["command_failed", link("Open the set", "backups/set", "name")],
   ["keep_ambiguous", link("Edit the set", "backups/edit", "name")],
-  ["nothing_backed_up no_snapshot own_store_full", link("Open Backups", "backups")],
+  ["nothing_backed_up no_snapshot", link("Open Backups", "backups")],
+  ["own_store_full own_store_filling", openStore("Make room")],
+  ["own_store_away own_store_failed own_store_damaged own_store_replacing", openStore("Manage the store")],
   ["backups_old", backUp, accept],
   ["source_shrunk source_replaced source_damaged dump_failed", lastGood, backUp, accept],
   ["source_skipped server_live", editSet, accept],
   ["holds_large", accept],
   ["recovery_waits", goOnWithout],
-  ["chunks_lost snapshots_unlearnt leases_ended head_thin logs_stuck settings_unsaved", heal],
+  ["chunks_lost", heal, acceptLoss],
+  ["snapshots_unlearnt leases_ended head_thin logs_stuck settings_unsaved", heal],
   ["chunks_below_quorum not_restorable site_only redundancy_weak", heal, friends],
   ["holder_full", heal, prune, friends],
   ["replicas_suspect replicas_unproved audit_failed", audit],

@@ -18,12 +18,13 @@ import { settingsView } from "./settings.js";
 import { setupWizard } from "./setup.js";
 import { sharingView } from "./sharing.js";
 import { access, loadAccess, loadOverview, overview } from "./state.js";
+import { storeView } from "./stores.js";
 
 /** @type {Map<string, View | LoadingView>} */
 const VIEWS = new Map(Object.entries({
   overview: overviewView, "overview/events": eventsView, backups: backupsView, "backups/set": setView, "backups/edit": setEditor,
   restore: restoreView, "restore/compare": compareView, friends: friendsView, sharing: sharingView, "sharing/answer": answerView, "sharing/result": resultView,
-  settings: settingsView,
+  settings: settingsView, "settings/store": storeView,
 }));
 /** Other users of the node's machine see these, without names of files. */
 const OPEN = ["overview", "backups", "friends"];

@@ -11,6 +11,7 @@ import { changePassword } from "./login.js";
 import { showPhrase } from "./phrase.js";
 import { differences, loadSettings, save, submit } from "./saving.js";
 import { access, afterJobs, live, overview, redraw } from "./state.js";
+import { storeLink } from "./stores.js";
 
 /** @typedef {{ key: string, label: string, help: string, none?: string, kind?: "list" | "flag" | "size" }} Setting */
 
@@ -107,7 +108,7 @@ export async function settingsView() {
     live(() => workCard((title) => title.startsWith("Move"))),
     channelsCard(settings.channels),
     card("Disks and buckets", h("ul.list", {},
-      overview.status.owner?.stores?.map((store) => settingRow(`Your store ${store.name}`, store.place)),
+      overview.status.owner?.stores?.map((store) => settingRow(`Your store ${store.name}`, store.place, storeLink(store))),
       hasNetwork() && settings.friendsFolder && overview.status.holder && settingRow("Other members' data", afterJobs(async () => (await loadSettings()).friendsFolder), button("Move", moveFriendsData, { "aria-label": "Move other members' data" }))),
     overview.status.owner && addStoreButtons()),
     groups(settings),

@@ -33,6 +33,7 @@ package protocol Administration: Sendable {
     func pluggedDisks() async -> [PluggedDisk]
     /// - Returns: warnings.
     func add(_ store: SetupRequest.Store, named name: String) async throws -> [String]
+    var stores: any StoreAdministration { get }
     /// - Returns: the folder that has the data now.
     func moveFriendsData(to disk: String, progress: @escaping @Sendable (Int64, Int64) -> Void) async throws -> String
     /// Leaves the node's own network, which must have no other members, for a friend's.

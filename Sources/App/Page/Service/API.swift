@@ -3,7 +3,7 @@ enum API {
     static let routes =
         [
             Route.node, Route.files, Route.history, Route.settings, Route.members, Route.sharing, Route.jobs,
-            Route.rooms, Route.setup, Route.restores, Route.disks, Route.search,
+            Route.rooms, Route.setup, Route.restores, Route.disks, Route.stores, Route.search,
         ]
         .flatMap(\.self)
 

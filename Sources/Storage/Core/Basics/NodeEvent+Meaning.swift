@@ -214,6 +214,7 @@ extension NodeEvent {
         case .ownStoreAttached: .init(.info, "An own disk or bucket is available.", [.subject])
         case .ownStoreDetached: .init(.info, "An own disk was unplugged or ejected.", [.subject])
         case .ownStoreCaughtUp: .init(.info, "An own disk or bucket has received what it lacked.", [.subject])
+        case .ownStoreReplaced: .init(.info, "An own store has taken the place of another.", [.subject])
         case .ownStoreFailed: .init(.warning, "An own disk or bucket cannot be used, or has lost data.", [.subject])
         case .storeTroubled: .init(.warning, "The store cannot be used at the moment.", [.subject])
         case .storeReadable: .init(.info, "The store is readable again.", [.subject])

@@ -125,6 +125,7 @@ package enum NodeEvent: String, Sendable, Equatable, CaseIterable, Codable {
     case ownStoreAttached = "own_store.attached"
     case ownStoreDetached = "own_store.detached"
     case ownStoreCaughtUp = "own_store.caught_up"
+    case ownStoreReplaced = "own_store.replaced"
     case ownStoreFailed = "own_store.failed"
     case storeTroubled = "store.troubled"
     case storeReadable = "store.readable"

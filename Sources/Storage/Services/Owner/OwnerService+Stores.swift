@@ -137,6 +137,9 @@ extension OwnerService {
                 now: context.time.now)
             if ahead.contains(known.id) { (status.isAhead, status.isCurrent) = (true, false) }
             if !hasSnapshots { status.hasNoSnapshot = true }
+            status.replacedBy = heir(of: known)?.store.name
+            let obstacle = obstacle(toReplacing: known)
+            (status.replacementProblem, status.replacementHint) = (obstacle?.message, obstacle?.hint)
             status.staleSince = staleSince?.milliseconds
             status.rehearsalFailedAt = rehearsals[known.id.description]?.failure?.at.milliseconds
             if isBackingUp, known.writable != nil { status.mayUnplug = false }

@@ -30,6 +30,7 @@ package struct OwnerService: Sendable {
     /// The state of the catalog when space was last sought for a store that cannot catch up.
     let freeingAttempts = Latest<[NodeID: FreeingAttempt]>([:])
     let copyMemory = CopyMemory()
+    let replacements = Replacements()
     let witnesses = WitnessWatch()
     let friends: FriendBook
     private(set) var redundancy: RedundancyWatch

@@ -135,38 +135,6 @@ struct AddStoreCommand: Command {
     }
 }
 
-/// `quloud stores remove`
-struct RemoveStoreCommand: Command {
-    var name: String
-    var isForced: Bool
-
-    func run(_ session: Session) async throws {
-        let configuration = try session.existingNode().configuration
-        let store = try configuration.store(named: name)
-        let status = try await session.perform(StoresRequest(weighing: name)).first { $0.name == name }
-        if !isForced, status?.chunks ?? 0 > 0, try await session.perform(IfLostRequest(name)).shortfall != nil {
-            throw Failure(
-                .usage, "the newest backups could not be recovered without store \(name); nothing was changed",
-                hint: "add another store and let it catch up, or add --force")
-        }
-        if !isForced, let sole = status?.soleBytes, sole > 0 {
-            throw Failure(
-                .usage,
-                "store \(name) has the only replica of \(Wording.bytes(sole)) of older snapshots; nothing was changed",
-                hint: "plug it in together with another store and run `quloud repair`, or add --force")
-        }
-        do { _ = try await session.perform(GiveUpSourcesRequest([store.id])) } catch let failure as Failure
-            where failure.kind == .notFound
-        {
-            // No recovery knows of it.
-        }
-        try await session.removeStore(name)
-        StoreChoice.forgetCredentials(of: store, in: configuration)
-        let text = "removed store \(name), and left its data in \(SafeText.line(store.place))"
-        try session.conclude(status, text: text, nil)
-    }
-}
-
 extension Session {
     fileprivate func removeStore(_ name: String) async throws {
         _ = try await edit { edit in

@@ -9,7 +9,7 @@ enum StoresCommand {
     static let definition = CommandDefinition(
         name: "stores", summary: "back up to your own disk or bucket",
         options: StoreOptions.bucket + StoreOptions.own + [
-            Option("force"), Option("now"), Option("node-config", value: "FILE"),
+            Option("force"), Option("now"), Option("cancel"), Option("node-config", value: "FILE"),
         ],
         help: """
             Usage: quloud stores [list]
@@ -18,6 +18,9 @@ enum StoresCommand {
                    quloud stores add NAME s3://BUCKET/PREFIX --endpoint URL --credentials FILE [options]
                    quloud stores edit NAME [options]
                    quloud stores eject NAME [--now]
+                   quloud stores room NAME [CHOICE [SET]]
+                   quloud stores replace OLD NEW
+                   quloud stores replace OLD --cancel
                    quloud stores remove NAME [--force]
                    quloud stores convert NAME [--node-config FILE] [options]
 
@@ -30,6 +33,10 @@ enum StoresCommand {
                           A DEVICE is mounted now and whenever it is plugged in, and is never formatted
               edit        change the options of a store, or replace its credentials
               eject       bring a disk up to date, close it, and unmount it if it was added as a DEVICE
+              room        list what would make room in a store, and how much. Each choice is shown with
+                          its command, which deletes for good
+              replace     copy all of OLD to the store NEW, which takes its place and its options. OLD is
+                          removed once NEW has been checked
               remove      stop using a store. Its data stays, and you can add it again
               convert     turn the store of a stopped quloud-bucket node into an own store, without
                           uploading it again
@@ -42,6 +49,7 @@ enum StoresCommand {
                                   how long a disk may be away before status raises an alarm (default: 7d)
               --read-only         only restore from it, as from a disk that a friend handed back
               --now               eject: do not let the disk catch up first
+              --cancel            replace: stop, and keep both stores
               --force             remove: go on even if it has the only replica of some data
 
             Options for a bucket:
@@ -60,14 +68,19 @@ enum StoresCommand {
               quloud stores add cloud s3://backups/nas --endpoint https://s3.example --credentials key.txt
               quloud stores edit usb --off-site --away-max 30d
               quloud stores eject usb
+              quloud stores room usb
+              quloud stores replace usb big
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION") ?? "list"
-        guard ["list", "add", "edit", "eject", "remove", "convert"].contains(action) else {
+        guard ["list", "add", "edit", "eject", "room", "replace", "remove", "convert"].contains(action) else {
             throw arguments.unknown(action: action)
         }
-        try arguments.require(["now": ["eject"], "force": ["remove"], "node-config": ["convert"]], for: action)
-        if ["list", "eject", "remove"].contains(action) { try arguments.refuse(settings, with: action) }
+        try arguments.require(
+            ["now": ["eject"], "force": ["remove"], "cancel": ["replace"], "node-config": ["convert"]], for: action)
+        if ["list", "eject", "room", "replace", "remove"].contains(action) {
+            try arguments.refuse(settings, with: action)
+        }
         if action == "list" {
             return OperationCommand(
                 StoresRequest(), list: { $0.text(.current) },
@@ -79,6 +92,10 @@ enum StoresCommand {
             let request = EjectStoreRequest(name, isImmediate: arguments.flag("now"))
             return OperationCommand(request, outcome: { $0.ejection(.current) })
         case "remove": return RemoveDiskCommand(removal: .init(name: name, isForced: arguments.flag("force")))
+        case "room": return try MakeRoomCommand.parse(name, &arguments)
+        case "replace":
+            return ReplaceStoreCommand(
+                old: name, new: arguments.flag("cancel") ? nil : try arguments.next("OLD and NEW"))
         case "add":
             return AddDiskCommand(name: name, place: try arguments.next("NAME and FOLDER"), options: options)
         case "convert":

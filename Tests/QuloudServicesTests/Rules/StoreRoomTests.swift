@@ -1,0 +1,152 @@
+import QuloudCore
+import QuloudCrypto
+import QuloudHolder
+import QuloudPresentation
+import QuloudTestKit
+import QuloudTestTraits
+import Testing
+
+@testable import QuloudOwner
+@testable import QuloudServices
+
+/// An owner without friends, whose disk "usb" has space for 6 MB.
+@Suite(.virtualTime) struct StoreRoomTests {
+    private final class Desk {
+        let home: Home
+        let owner: OwnerService
+        private let keeper: StoreKeeper
+        private var stores: [OwnStore] = []
+        private let places = Latest<[String: InMemoryStorePlace]>([:])
+        private var seed: UInt64 = 0
+
+        init(_ home: Home) async throws {
+            (home.settings.isAlone, home.sets) = (true, [BackupSet(name: "home", paths: ["/home"])])
+            (self.home, owner) = (home, try await home.node().owner())
+            let ports = StorePorts { [places] in
+                (places.value[$0.place] ?? InMemoryStorePlace(isBucket: false)).medium()
+            } openIndex: { _ in
+                StoreIndex(InMemoryChunkIndex(), .new, complete: {}, close: { _ in })
+            } keepIndexes: { _ in
+            } sharesDisk: { _ in
+                false
+            }
+            keeper = StoreKeeper(owner.context, ports: ports, isDaemon: false, mayWrite: true) { _ in }
+        }
+
+        func add(_ name: String, bytes: Int64, replacing old: String? = nil) async throws {
+            let place = InMemoryStorePlace(isBucket: false, totalBytes: OwnStore.reserve(sharesDisk: false) + bytes)
+            let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount, seed: UInt64(stores.count + 1)))
+            var store = OwnStore(name, id: try NodeKeys(secret: secret).id, at: StoreSite("/\(name)"))
+            store.replaces = old
+            let key = try StoreKeyFile(.init(secret: secret, name: name), for: owner.context.keys)
+            place.change { ($0.id, $0.files) = (store.id, [StoreKeyFile.name: key.bytes]) }
+            places.update { $0[store.site.place] = place }
+            stores.append(store)
+            try await keeper.configure(stores)
+            await owner.context.stores.lookAgain.value()
+        }
+
+        func eject(_ name: String) async throws { try await home.perform(EjectStoreRequest(name)) }
+        func close() async { await keeper.close() }
+
+        /// Each day, one file gets new content.
+        func daysPass(_ count: Int, bytes: Int) async throws {
+            for _ in 0..<count {
+                seed += 1
+                home.time.pass(Home.day)
+                home.tree.write("/home/project", testBytes(bytes, seed: seed))
+                try await home.backUp()
+            }
+        }
+
+        func freeBytes() async throws -> Int64 { try await home.perform(StoresRequest())[0].space?.freeBytes ?? 0 }
+    }
+
+    private func withDisk(_ body: (Desk) async throws -> Void) async throws {
+        try await Home.with(holders: 0) { home in
+            let desk = try await Desk(home)
+            try await desk.add("usb", bytes: 6_000_000)
+            try await body(desk)
+            await desk.close()
+        }
+    }
+
+    @Test func aGrowingDiskWarnsAMonthAheadAlsoWhileItIsAway() async throws {
+        try await withDisk { desk in
+            func warning() async throws -> Finding? {
+                try await desk.home.alarms().first { $0.name == .ownStoreFilling }
+            }
+            try await desk.daysPass(10, bytes: 100_000)
+            #expect(try await warning() == nil)
+            try await desk.daysPass(20, bytes: 100_000)
+            try await desk.eject("usb")
+            let finding = try #require(try await warning())
+            #expect(
+                finding.text.hasPrefix("store usb will be full in about") && finding.hint.contains("stores room usb"))
+        }
+    }
+
+    @Test(arguments: [RoomChoice.Kind.keepWeek, .newest, .retired])
+    func aChoiceFreesWhatItPromises(kind: RoomChoice.Kind) async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            for name in ["/films/own", "/films/shared", "/home/shared"] {
+                home.tree.write(name, testBytes(700_000, seed: name.hasSuffix("own") ? 900 : 901))
+            }
+            try await home.perform(BackupRequest(paths: ["/films"]))
+            try await desk.daysPass(12, bytes: 300_000)
+            let pinned = try await home.snapshots()[2]
+            try await home.perform(PinRequest(snapshots: [pinned], isPinned: true))
+            let choice = try #require(try await home.perform(RoomRequest("usb")).choices.first { $0.kind == kind })
+            let before = try await desk.freeBytes()
+            try await home.perform(MakeRoomRequest(choice, in: "usb"))
+            let freed = try await desk.freeBytes() - before
+            #expect(abs(freed - choice.bytes) < choice.bytes / 10, "\(freed) of \(choice.bytes)")
+            #expect(!choice.snapshots.contains(pinned))
+            #expect(try await home.restored("home")["/home/shared"] == testBytes(700_000, seed: 901))
+        }
+    }
+
+    @Test func aFullDiskAppliesANewPolicyWithoutWaitingForABackupToSucceed() async throws {
+        try await withDisk { desk in
+            desk.home.tree.write("/home/letters", testBytes(1_000_000, seed: 900))
+            await #expect(throws: DestinationsFull.self) { try await desk.daysPass(30, bytes: 300_000) }
+            var set = try desk.owner.sets.named("home")
+            #expect(desk.owner.sets.next(set, among: [], now: desk.home.time.now) == nil)
+            set.keep.last = 2
+            desk.owner.sets.all = [set]
+            #expect(desk.owner.sets.next(set, among: [], now: desk.home.time.now) != nil)
+            #expect(try await desk.home.backUp().isProtected)
+            #expect(desk.owner.sets.next(set, among: [], now: desk.home.time.now) == nil)
+        }
+    }
+
+    @Test func aReplacementIsNotFinishedWhileOnlyTheOldDiskHasSomething() async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            try await desk.daysPass(3, bytes: 300_000)
+            try await desk.eject("usb")
+            try await desk.add("big", bytes: 50_000_000, replacing: "usb")
+            let failure = await #expect(throws: Failure.self) { try await home.perform(ReplaceStoreRequest("big")) }
+            #expect(failure?.message.contains("of older versions in home (usb was ejected)") == true)
+            #expect(try await home.alarms().contains { $0.name == .ownStoreReplacing })
+            #expect(try await desk.owner.dueReplacements().isEmpty)
+            try await home.perform(StoresRequest(resuming: "usb"))
+            #expect(try await desk.owner.dueReplacements() == ["big"])
+            let status = try await home.perform(ReplaceStoreRequest("big"))
+            #expect(status.lackingChunks == 0 && status.unprovedChunks == 0)
+            #expect(try await home.perform(StrandedDataRequest("usb")).isEmpty)
+        }
+    }
+
+    @Test func aNewDiskThatIsTooSmallReplacesNothing() async throws {
+        try await withDisk { desk in
+            try await desk.daysPass(10, bytes: 400_000)
+            try await desk.add("big", bytes: 2_000_000, replacing: "usb")
+            let failure = await #expect(throws: Failure.self) {
+                try await desk.home.perform(ReplaceStoreRequest("big"))
+            }
+            #expect(failure?.message == "store usb is not replaced yet: store big is full")
+        }
+    }
+}
