@@ -3,12 +3,11 @@ import QuloudOwner
 import QuloudServices
 
 extension BackupSet {
-    package init(_ backup: Configuration.Backup) { self.init(backup, stores: []) }
-
     package init(_ backup: Configuration.Backup, stores: [Configuration.Store]) {
         self.init(name: backup.name, paths: backup.paths)
         schedule = try? Schedule(backup.schedule)
         (isSuspended, reach) = (backup.isSuspended, backup.reach(among: stores))
+        formerNames = backup.formerNames
         excludes = backup.excludes
         excludeFile = backup.excludeFile
         leavesOut = LeftOut(

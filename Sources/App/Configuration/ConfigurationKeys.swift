@@ -69,8 +69,9 @@ extension ConfigurationKey {
         .text(
             "node", "daily_hour", \.node.dailyHour,
             """
-            When the hour for routine audits, renewals and scrubbing begins, in UTC, so that disks can sleep for the rest \
-            of the day. Use the same time on all nodes of a network. "off" spreads the work over the day.
+            When the hour for routine audits, renewals and scrubbing begins, in local time, so that disks can sleep for \
+            the rest of the day. Use the same moment on all nodes of a network: across time zones, write "02:00 UTC". \
+            "off" spreads the work over the day.
             """,
             check: {
                 DailyHour.isOff($0) || DailyHour($0) != nil

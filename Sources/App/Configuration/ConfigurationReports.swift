@@ -40,8 +40,8 @@ package struct ConfiguredSet: Encodable, Sendable {
     package let paths: [String]
     /// Missing if the set is only backed up manually.
     package let schedule: String?
-    /// Whether its schedule is suspended.
-    package let isSuspended: Bool
+    /// True if its schedule is suspended; otherwise missing.
+    package let isSuspended: Bool?
     /// The names of its stores, and "@members" for the network. Missing if the set goes everywhere.
     package let to: [String]?
     package let excludes: [String]
@@ -59,7 +59,7 @@ package struct ConfiguredSet: Encodable, Sendable {
         }
         options = Dictionary(uniqueKeysWithValues: others.map { ($0.name, $0.text($0.read(one))) })
         (name, paths, excludes) = (set.name, set.paths, set.excludes)
-        (isSuspended, to) = (set.isSuspended, set.to.isEmpty ? nil : set.to)
+        (isSuspended, to) = (set.isSuspended ? true : nil, set.to.isEmpty ? nil : set.to)
         (schedule, keep) = (set.schedule.isEmpty ? nil : set.schedule, set.keep.text)
     }
 }

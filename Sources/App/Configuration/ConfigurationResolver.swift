@@ -220,6 +220,10 @@ private struct ConfigurationResolver {
         origins[key.path] = origin
         do throws(ValueProblem) {
             var value = try value()
+            // It would read as "nowhere", and mean "everywhere".
+            if key.path == "backup.to", value == .list([]) {
+                throw ValueProblem("is empty; name a store or \"@members\", or remove the key to back up everywhere")
+            }
             if case .path = key.kind, case .text(let text) = value {
                 value = .text(paths.absolute(text, from: directory))
             }

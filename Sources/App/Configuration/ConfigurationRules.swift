@@ -54,6 +54,11 @@ enum ConfigurationRules {
             for message in set.complaints(aboutDestinationsAmong: configuration.stores) {
                 complain("\(quoted(set.name)): \(message)")
             }
+            for former in set.formerNames {
+                let claims = configuration.backups.count { $0.name == former || $0.formerNames.contains(former) }
+                guard claims > 1 || former == set.name else { continue }
+                complain("\(quoted(set.name)): \(quoted(former)) is in use as a name; remove it from former_names")
+            }
             if set.tags.count > SnapshotNotes.tagsMax { complain("\(quoted(set.name)): has more than 16 tags") }
             if !configuration.owner.enabled { complain("\(quoted(set.name)): requires [owner] enabled = true") }
         }

@@ -74,7 +74,31 @@ package struct PortableSettings: Sendable {
     package var storesWithStrangers: Bool { configuration.strangers.store }
     package var notifies: [Configuration.Notify] { configuration.notifies }
 
-    package var stores: [Configuration.Store] { configuration.stores.filter { !$0.isReadOnly } }
+    /// Without those that are only read, unless a set names them.
+    package var stores: [Configuration.Store] {
+        configuration.stores.filter { store in !store.isReadOnly || backups.contains { $0.to.contains(store.name) } }
+    }
+
+    /// For a machine that has stores of its own, perhaps the same ones under other names.
+    /// - Returns: the same with the sets naming stores as that machine will, and the stores that it needs for them.
+    package func naming(stores own: [Configuration.Store]) -> (
+        settings: PortableSettings, lacking: [Configuration.Store]
+    ) {
+        var (renamed, all) = (configuration, own)
+        var names: [String: String] = [:]
+        for var store in stores where backups.contains(where: { $0.to.contains(store.name) }) {
+            let saved = store.name
+            if !all.contains(where: { $0.id == store.id }) {
+                if all.contains(where: { $0.name == saved }) {
+                    store.name = "\(saved.prefix(20))-\(store.id.prefix(6))"
+                }
+                all.append(store)
+            }
+            names[saved] = all.first { $0.id == store.id }?.name
+        }
+        for index in backups.indices { renamed.backups[index].to = backups[index].to.map { names[$0] ?? $0 } }
+        return (PortableSettings(renamed), Array(all.dropFirst(own.count)))
+    }
 
     static func tables(of stores: [Configuration.Store]) -> String {
         tables(stores.map(Configuration.init(store:)), ConfigurationKey.storeKeys)

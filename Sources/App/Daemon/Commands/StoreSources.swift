@@ -65,7 +65,8 @@ extension NodeSetup {
         for store in all { try edit.put(store, among: own) }
         try edit.save(paths)
         report.settings = report.settings ?? RestoredSettings(file: file)
-        report.settings?.stores = all.filter { !own.contains($0) }.map(\.name)
+        let earlier = report.settings?.stores ?? []
+        report.settings?.stores = all.filter { !own.contains($0) || earlier.contains($0.name) }.map(\.name)
     }
 }
 

@@ -26,9 +26,13 @@ struct BrowserEdit {
             }
             let toml = try BrowserKeys.toml(values, among: BrowserKeys.set)
             try requireUsable(values["paths"] ?? [])
+            try edit.freeName(name, paths)
             edit.append(try section(name, toml, ConfigurationKey.backupKeys))
-        case .editSet(let name, let values):
+        case .editSet(let name, var values):
             let index = try index(of: name, among: before.backups.map(\.name), "backup set")
+            if let newName = values.removeValue(forKey: "name") {
+                try edit.renameSet(at: index, to: newName.joined(separator: " "), paths)
+            }
             let toml = try BrowserKeys.toml(values, among: BrowserKeys.set)
             try requireUsable((values["paths"] ?? []).filter { !before.backups[index].paths.contains($0) })
             for (key, value) in toml { try edit.set(key, at: index, to: value) }

@@ -87,7 +87,7 @@ struct OwnerComponent: Component {
         }
         if !new.owner.readOnly { try await service.context.catalog.setQuorum(to: environment.replicas(new)) }
         if environment.isDaemon { service.sets.expectFirstBackups(at: service.context.time.uptime) }
-        service.sets.all = new.backups.map(BackupSet.init)
+        service.sets.all = new.sets
         let tree = FileSourceTree(timeout: new.owner.readTimeout)
         let folders = await folders(new, in: tree)
         try await keeper.value?.configure(new.stores.compactMap(\.ownStore))
@@ -184,7 +184,7 @@ struct OwnerComponent: Component {
             limits: transport.limits, databases: DatabaseChild(folder: directory.copies), links: transport.linkedOwner,
             accounts: SystemAccounts())
         let tree = FileSourceTree(timeout: configuration.owner.readTimeout)
-        let all = configuration.backups.map(BackupSet.init)
+        let all = configuration.sets
         let sets = BackupSets(
             all, commands: ShellCommands(), afterCommands: AfterCommands(in: directory.state, for: all),
             failedFiles: FailedFiles(in: directory.state),

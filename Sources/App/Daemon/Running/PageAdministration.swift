@@ -69,7 +69,9 @@ final class PageAdministration: Administration {
         try await pool.run { [self] in
             var edit = try ConfigurationEdit(file)
             try editing.make(change, in: &edit)
-            func rule(_ all: Configuration) -> KeepRule { all.backups.first { $0.name == set }?.keep ?? KeepRule() }
+            func rule(_ all: Configuration) -> KeepRule {
+                all.backups.first { $0.name == set || $0.formerNames.contains(set) }?.keep ?? KeepRule()
+            }
             return (rule(try edit.before(paths)), rule(try edit.after(paths)))
         }
     }

@@ -71,16 +71,21 @@ struct SettingsReturn: Sendable {
         if notifies.isEmpty, !saved.notifies.isEmpty, saved.notifies != configuration.notifies {
             report.kept.append("[[notify]]")
         }
-        let tables = (backups.isEmpty ? "" : saved.backupTables) + (notifies.isEmpty ? "" : saved.notifyTables)
+        // A set cannot be written without the stores that it names.
+        let own = try ConfigurationEdit(file).before(paths).stores
+        let (named, stores) = backups.isEmpty ? (saved, []) : saved.naming(stores: own)
+        let tables = (backups.isEmpty ? "" : named.backupTables) + (notifies.isEmpty ? "" : saved.notifyTables)
         if !values.isEmpty || !tables.isEmpty {
             var edit = try ConfigurationEdit(file)
             for (key, value) in values { try edit.set(key, to: key.text(value)) }
             edit.append(tables: tables)
+            for store in stores { try edit.put(store, among: own) }
             try edit.save(paths)
         }
 
         (report.sets, report.notifications) = (backups.map(\.name), notifies.map(\.title))
         report.commands = (backups.flatMap { [$0.before, $0.after] } + notifies.map(\.command)).filter { !$0.isEmpty }
+        report.stores = stores.isEmpty ? nil : stores.map(\.name)
         report.skipped = saved.skipped.isEmpty ? nil : saved.skipped
         return configuration.backups + backups
     }

@@ -62,11 +62,12 @@ extension [AwaitedSource] {
 }
 
 extension UncheckedData {
-    var finding: Finding {
-        Finding(
+    func finding(_ backups: [Recoverability.Item]) -> Finding {
+        let chosen = backups.filter { $0.isUnchecked == true }.destinationsText.map { "; \($0)" } ?? ""
+        return Finding(
             .attention, .chunksUnchecked,
             "some data is not checked (\(HumanText.count(chunks, "chunk"))): the recovery did not find it, and has not "
-                + "searched \(SafeText.line(Wording.enumeration(places)))",
+                + "searched \(SafeText.line(Wording.enumeration(places)))\(chosen)",
             hint: "the running node looks for it there as soon as it can; "
                 + "if a store is gone for good, run `quloud stores remove NAME`")
     }

@@ -4,13 +4,15 @@ import QuloudServices
 
 extension OwnerStatus {
     func findings(_ time: TimeText, isBrokerAway: Bool = false) -> [Finding] {
-        var findings = (awaitedSources ?? []).map(\.finding) + [unchecked?.finding].compactMap(\.self)
+        var findings =
+            (awaitedSources ?? []).map(\.finding)
+            + [unchecked?.finding(recoverability?.backups ?? [])].compactMap(\.self)
         findings += obstacles(time)
         findings += (stores ?? []).flatMap {
             $0.findings(time, hasBackups: snapshots > 0, isSoleReplicaOf: exposed(by: $0))
         }
         findings += chunkFindings
-        findings += setFindings(time)
+        findings += setFindings(time) + suspensionFindings(time)
         findings += drillFindings(time)
         findings += (failedChecks ?? []).map { $0.finding(time) }
         findings += (rehearsals ?? []).compactMap { $0.finding(time) }
@@ -335,6 +337,7 @@ extension OwnerStatus {
         if chunksBelowQuorum > 0 {
             return lead + "not all replicas are on holders yet" + (stores.map { "; " + $0.outcome } ?? "")
         }
+        if let chosen = backups.destinationsText { return lead + chosen + (stores.map { "; " + $0.outcome } ?? "") }
         let all = placed == 1 ? "the only chunk is" : "all \(HumanText.number(placed)) chunks are"
         // A set can have its own replication factor.
         let isUniform =

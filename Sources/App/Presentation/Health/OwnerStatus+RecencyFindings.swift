@@ -35,6 +35,16 @@ extension OwnerStatus {
         }
     }
 
+    /// One that is late besides has an alarm that says so.
+    func suspensionFindings(_ time: TimeText) -> [Finding] {
+        sets.filter { $0.isSuspended == true }.map { set in
+            let last = set.lastAt.map { "its last backup was \(time.ago($0))" } ?? "it has never been backed up"
+            return Finding(
+                .note, .setSuspended, of: set.name, "\(SafeText.line(set.name)) is suspended; \(last)",
+                hint: set.resumeHint)
+        }
+    }
+
     private func overdue(_ set: SetReport, since lastAt: Int64, _ time: TimeText) -> Finding {
         let name = SafeText.line(set.name)
         let fact =
@@ -63,7 +73,16 @@ extension OwnerStatus {
             let share = work.first { $0.kind == .backup && $0.set == set.name }?.shareText
             return ("; a backup is running\(share.map { ", at \($0)" } ?? "")", "keep the node running until it ends")
         }
-        if isAlone == true, stores?.allSatisfy({ $0.isAway || $0.isReadOnly }) == true {
+        if set.isSuspended == true { return ("; it is suspended", set.resumeHint) }
+        let own = stores?.filter { set.to?.contains($0.name) ?? true }
+        if isAlone == true, own?.isEmpty ?? true, set.to != nil {
+            return (
+                "; it goes only to the members, and this node has none",
+                "run `quloud sets edit \(Wording.argument(SafeText.line(set.name))) --to STORE`"
+            )
+        }
+        let isStoresOnly = isAlone == true || set.to?.contains(Reach.membersName) == false
+        if isStoresOnly, own?.allSatisfy({ $0.isAway || $0.isReadOnly }) == true {
             return (
                 "; it is waiting for a disk",
                 "plug a disk in and mount it; if you connect it only now and then, give the set a schedule to match"
@@ -109,6 +128,10 @@ extension OwnerStatus {
                 "run `quloud backup \(Wording.argument(name))` to see the paths and errors, then fix or exclude those paths"
         )
     }
+}
+
+extension SetReport {
+    fileprivate var resumeHint: String { "run `quloud sets resume \(Wording.argument(SafeText.line(name)))`" }
 }
 
 extension WorkReport {

@@ -16,8 +16,8 @@ extension OwnerStatus {
     /// findings.
     private var isCoveredByStores: Bool {
         let apart = (stores ?? []).filter { !$0.countsTowardsQuorum && !$0.sharesDisk }.map(\.name)
-        let backups = recoverability?.backups ?? []
-        guard lost == 0, !backups.isEmpty else { return false }
+        let backups = (recoverability?.backups ?? []).filter(\.goesToMembers)
+        guard lost == 0, recoverability?.backups.isEmpty == false else { return false }
         return backups.allSatisfy { $0.survivesMachineLoss && $0.stores?.contains(where: apart.contains) == true }
     }
 
@@ -34,7 +34,7 @@ extension OwnerStatus {
         let away = holders.count { holder in
             holder.store == nil && holder.silentSeconds.map { $0 * 2 < graceSeconds } == true
         }
-        let backups = recoverability?.backups ?? []
+        let backups = (recoverability?.backups ?? []).filter(\.goesToMembers)
         return away > 0 && lost == 0 && !backups.isEmpty
             && backups.allSatisfy { $0.spareHolders >= 1 && $0.wantedSpareHolders - $0.storedSpareHolders <= away }
     }

@@ -10,7 +10,9 @@ extension Recoverability {
         let outage = Outage(
             offline: offline, unusable: unusable, isBrokerAway: isBrokerAway, absentStores: absent.map(\.name),
             hasStoreOnOwnDisk: stores.contains(where: \.sharesDisk))
-        return backups.flatMap { $0.sourceFindings(time) + [$0.unrestorable(outage), $0.weakness].compactMap(\.self) }
+        return backups.flatMap {
+            $0.sourceFindings(time) + [$0.unrestorable(outage.of($0)), $0.weakness].compactMap(\.self)
+        }
             + [olderDataFinding(outage), siteFinding].compactMap(\.self) + keyFindings
     }
 
@@ -41,9 +43,11 @@ extension Recoverability {
         let remedy =
             canBeFixed
             ? "run `quloud repair` to copy it off site"
-            : site.isEmpty
-                ? "add a bucket or a member, or unplug a disk that is marked --off-site and keep it elsewhere"
-                : "add a holder at another site"
+            : !exposed.contains(where: \.goesToMembers)
+                ? "give the set a destination elsewhere with `quloud sets edit NAME --to`"
+                : site.isEmpty
+                    ? "add a bucket or a member, or unplug a disk that is marked --off-site and keep it elsewhere"
+                    : "add a holder at another site"
         return Finding(
             canBeFixed ? .attention : .note, .siteOnly,
             site.isEmpty
@@ -60,6 +64,13 @@ private struct Outage {
     let isBrokerAway: Bool
     let absentStores: [String]
     let hasStoreOnOwnDisk: Bool
+
+    /// Without the destinations that a backup does not go to, if one of its own explains it.
+    func of(_ item: Recoverability.Item) -> Outage {
+        guard !item.goesToMembers, let own = item.to?.filter(absentStores.contains), !own.isEmpty else { return self }
+        return Outage(
+            offline: [], unusable: [], isBrokerAway: false, absentStores: own, hasStoreOnOwnDisk: hasStoreOnOwnDisk)
+    }
 
     /// nil if only the broker is to blame, which has a finding of its own.
     func finding(of name: String, _ effect: String) -> Finding? {
@@ -143,5 +154,19 @@ extension HumanText {
         let names = names.map(SafeText.line)
         guard names.count > 1, let last = names.last else { return "\(names.first ?? "a holder") is offline" }
         return "\(names.dropLast().joined(separator: ", ")) and \(last) are offline"
+    }
+}
+
+extension [Recoverability.Item] {
+    /// "films is on usb; letters is on the members"; nil if all of them go everywhere.
+    var destinationsText: String? {
+        let parts = compactMap { item in
+            item.to.map { names in
+                let places = names.map { $0 == Reach.membersName ? "the members" : SafeText.line($0) }
+                return
+                    "\(item.title) is on \(places.isEmpty ? "a store that was removed" : Wording.enumeration(places))"
+            }
+        }
+        return parts.isEmpty ? nil : parts.joined(separator: "; ")
     }
 }

@@ -76,7 +76,8 @@ extension OwnerStatus {
         let inStores = "in \(own.count == 1 ? "store" : "stores") \(Wording.shortList(own))"
         let places = (isAlone == true ? [] : ["on \(onPeers)"]) + (own.isEmpty ? [] : [inStores])
         guard !places.isEmpty else { return nil }
-        var parts = ["Everything is \(places.joined(separator: " and "))"]
+        let chosen = backups.destinationsText.map { "Every backup is where it should be (\($0))" }
+        var parts = [chosen ?? "Everything is \(places.joined(separator: " and "))"]
         if let lastAudit, lastAudit.valid > 0, unproved + suspect == 0 {
             parts.append("audited \(time.ago(lastAudit.finishedAt))")
         }

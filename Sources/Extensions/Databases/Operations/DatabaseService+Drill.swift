@@ -13,7 +13,7 @@ extension DatabaseService {
         guard let copier = context.databases else {
             throw Failure(.failed, "this build cannot run database drills", hint: "use the standard quloud program")
         }
-        try await owner.requireDisks(to: "run a drill")
+        try await owner.requireDisks(to: "run a drill", for: versions.map(\.snapshot))
         var reports: [DatabaseDrillReport] = []
         for version in versions {
             let (problem, took) = try await owner.timed { () async throws -> String? in

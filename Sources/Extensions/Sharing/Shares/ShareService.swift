@@ -14,6 +14,7 @@ struct ShareService: Sendable {
     func share(
         _ snapshot: Snapshot, _ wish: MakeShare.Wish, observer: @escaping Observer
     ) async throws -> (record: ShareRecord, code: ShareCode) {
+        try service.requireMembers(for: snapshot, to: "share it")
         let made = try await service.taking(.backup, observer) { _ in
             try await service.history.watching {
                 let made = try await MakeShare(

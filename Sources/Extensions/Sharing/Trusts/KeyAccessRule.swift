@@ -18,6 +18,8 @@ enum KeyAccessRule {
         var lost: Set<NodeID> = []
         /// Sets and folders that the list has no room for.
         var omitted = 0
+        /// Sets that were narrowed to own stores after the vault got its trustees.
+        var inStores: [String] = []
     }
 
     static func access(_ facts: Facts, now: Timestamp) -> [KeyAccess] {
@@ -51,6 +53,10 @@ enum KeyAccessRule {
             return
                 "readers cannot see \(Wording.number(facts.omitted)) of the vault's folders and objects, because its list is full"
         }
+        guard facts.inStores.isEmpty else {
+            return
+                "readers cannot fetch the files of \(Wording.enumeration(facts.inStores)), which do not go to the members"
+        }
         guard let holders = facts.listHolders else { return "the vault's snapshot list has not been published yet" }
         guard !holders.isEmpty else { return "no holder of the vault's snapshot list is online" }
         guard holders.isDisjoint(with: facts.confirmation?.pointerKeepers ?? []) else { return nil }
@@ -72,6 +78,7 @@ extension TrustService {
                 silences: try await context.catalog.silences(), isOutdated: try await deeds.isOutdated(state.record),
                 listHolders: try await ListVault(context).holders(state.record)?.subtracting(lost))
             (facts.lost, facts.omitted) = (lost, trusts.omitted(of: vault))
+            facts.inStores = try await setsInStores(of: vault).map(\.name)
             access += KeyAccessRule.access(facts, now: context.time.now)
         }
         return access

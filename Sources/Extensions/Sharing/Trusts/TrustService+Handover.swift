@@ -10,6 +10,9 @@ extension TrustService {
         try service.requireRight()
         let deeds = GiveDeeds(context)
         try GiveDeeds.check(trustees, needed: needed)
+        for (set, reach) in try await setsInStores(of: vault) {
+            try service.requireMembers(reach, of: set, to: "give vault \(vault) to trustees")
+        }
         let previous = try await context.catalog.trust(of: vault)?.record
         if let previous {
             // A trustee keeps one deed per vault, so offering the new one would already replace a working part.
@@ -26,6 +29,17 @@ extension TrustService {
         try await service.propose([.trustMade(previous)])
         _ = try await tend(vault)
         throw error
+    }
+
+    /// The sets of a vault whose files its readers cannot fetch, because they do not go to the members.
+    func setsInStores(of vault: String) async throws -> [(name: String, reach: Reach)] {
+        let epochs = try await context.vaults.all().epochs(of: vault)
+        let configured = service.sets.all.filter { $0.vault == vault }.map { (name: $0.name, reach: $0.reach) }
+        let newest = try await context.catalog.snapshots().newestOfEach.filter { epochs.contains($0.manifest.epoch) }
+        var seen: Set<String> = []
+        return (configured + newest.map { (name: $0.notes.set, reach: $0.notes.reach) }).filter {
+            !$0.reach.includesMembers && seen.insert($0.name).inserted
+        }
     }
 
     /// Whether readers still depend on other trustees than those of `record`. The vault's list moves to a record's key

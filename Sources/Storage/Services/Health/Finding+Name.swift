@@ -52,6 +52,7 @@ extension Finding {
         case keyAsked = "key_asked"
         case sourceShrunk = "source_shrunk"
         case setUnsaved = "set_unsaved"
+        case setSuspended = "set_suspended"
         case commandFailed = "command_failed"
         case notRestorable = "not_restorable"
         case siteOnly = "site_only"
@@ -177,6 +178,7 @@ extension Finding.Name {
         case .messagesStuck: ("messages", "Notifications to a `[[notify]]` channel cannot be delivered.")
         case .sourceShrunk: ("backups", "A folder is empty or much smaller than in its last whole snapshot.")
         case .setUnsaved: ("backups", "A set has no snapshot yet.")
+        case .setSuspended: ("backups", "The schedule of a set is suspended.")
         case .commandFailed: ("backups", "The `after` command of a set failed, or did not run.")
         case .notRestorable: ("restore", "A restore would fail now, because too many holders are offline.")
         case .strangersOnly:

@@ -10,7 +10,7 @@ extension Recoverability {
         for (index, item) in items.enumerated() {
             let other = rest?.items.first { $0.kind == item.kind && $0.name == item.name }
             guard let other, item.survivesMachineLoss, !other.survivesMachineLoss else {
-                let isShown = haveHoldersPassed || !passed.isDisjoint(with: item.stores ?? [])
+                let isShown = haveHoldersPassed && item.goesToMembers || !passed.isDisjoint(with: item.stores ?? [])
                 items[index].rehearsal = isShown ? .passed : .untried
                 if other?.survivesSiteLoss == false { items[index].survivesSiteLoss = false }
                 continue

@@ -41,6 +41,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var source: Source?
         /// The own stores that have all of its content; nil if the node has none.
         package var stores: [String]?
+        /// Where the newest snapshot goes: names of stores, and "@members" for the network; nil for everywhere.
+        package var to: [String]?
         /// It can be restored only after a disk has been plugged in; nil otherwise.
         package var needsDisk: Bool?
         /// "passed" if a destination that has it passed a rehearsal, "failed" if all of those failed, else "untried".
@@ -49,6 +51,8 @@ package struct Recoverability: Codable, Sendable, Equatable {
         package var isUnchecked: Bool?
         /// The stores on the disk of its own files, if it has no other replica; nil otherwise.
         package var onlyOnSourceDisk: [String]?
+
+        package var goesToMembers: Bool { to?.contains(Reach.membersName) ?? true }
     }
 
     package struct Source: Codable, Sendable, Equatable {
@@ -133,9 +137,10 @@ extension Recoverability {
         items = facts.map { facts in
             let outlook = RestoreOutlook(facts.copies, wanting: facts.settings)
             let complete = stores.filter { outlook.completeStores.contains($0.id) }
+            let meant = complete.filter { facts.settings.reach.includes(store: $0.id) }
             let wanted =
-                facts.settings.isAlone
-                ? max(complete.count - 1, 0) : facts.settings.spare + complete.count { $0.role == .extra }
+                facts.settings.isStoresOnly
+                ? max(meant.count - 1, 0) : facts.settings.spare + meant.count { $0.role == .extra }
             let beside = complete.filter { facts.storesOnSourceDisk.contains($0.id) }.map(\.name)
             let isOnlyBeside = !beside.isEmpty && outlook.storedSpareHolders < beside.count
             return Item(
@@ -148,7 +153,8 @@ extension Recoverability {
                 isProtected: outlook.isProtected, lostBytes: facts.isExact ? outlook.lostBytes : 0,
                 siteOnlyBytes: outlook.siteOnlyBytes, needsOffSiteCopies: outlook.needsOffSiteCopies,
                 isTooWeak: facts.isExact && outlook.isTooWeak, shrunk: facts.shrunk, source: facts.source,
-                stores: stores.isEmpty ? nil : complete.map(\.name), needsDisk: outlook.needsDisk ? true : nil,
+                stores: stores.isEmpty ? nil : complete.map(\.name), to: facts.settings.reach.names(among: stores),
+                needsDisk: outlook.needsDisk ? true : nil,
                 onlyOnSourceDisk: isOnlyBeside ? beside : nil)
         }
     }

@@ -1,10 +1,14 @@
 import QuloudCore
+import QuloudSystem
 
 extension DailyHour {
-    /// Nil for anything but a time of day.
+    /// A time of day, which is local unless "UTC" follows it. Nil for anything else.
     package init?(_ text: String) {
-        guard let time = ClockTime(text) else { return nil }
-        self.init(start: .seconds(60 * time.minuteOfDay))
+        let words = text.lowercaseWords
+        let isUTC = words.last == "utc"
+        guard let time = ClockTime(isUTC ? words.dropLast().joined(separator: " ") : text) else { return nil }
+        let local: Zone = { LocalTime.seconds(wall: $0) }
+        self.init(start: .seconds(60 * time.minuteOfDay), in: isUTC ? nil : local)
     }
 
     package static func isOff(_ text: String) -> Bool { text.lowercaseWords == ["off"] }

@@ -17,6 +17,7 @@ package enum StorageOperations {
         WriteCardRequest.self, CardAuditRequest.self, RehearsalRequest.self,
         // History
         SnapshotsRequest.self, StatisticsRequest.self, ForgetRequest.self, ForgetByRuleRequest.self,
+        FollowSetsRequest.self,
         ApplyPolicyRequest.self, PinRequest.self,
         PruneRequest.self, UndeleteRequest.self, CustodyLogRequest.self, VerifyCustodyRequest.self, PointerRequest.self,
         RewriteRequest.self,

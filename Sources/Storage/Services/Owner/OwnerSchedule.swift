@@ -157,6 +157,10 @@ package actor OwnerSchedule {
             PeriodicTask("scheduled healing", title: "a scheduled repair", every: Self.tick) { _ in
                 try await self.heal()
             },
+            PeriodicTask("following of sets", title: "the update of a set's snapshots", every: Self.tick) {
+                guard !self.owner.context.hasNowhereToStore, try await !self.owner.awaitsSources() else { return }
+                try await self.owner.followSets(observer: $0)
+            },
             PeriodicTask("filling of own stores", title: "the update of own stores", every: Self.tick) { _ in
                 guard try await self.stores.isCatchUpDue(for: self.owner) else { return }
                 _ = try await self.perform("heal") { try await $0.catchUpStores(observer: self.observer) }
@@ -280,10 +284,11 @@ package actor OwnerSchedule {
         let held = try heldSets(snapshots).union(started)
         let now = context.time.now
         return candidates.first { set in
-            guard !held.contains(set.name), !isPaused(set.name), !sets.isRunning(set),
+            guard held.isDisjoint(with: set.formerNames + [set.name]), !context.hasNowhereToStore(set.reach),
+                !isPaused(set.name), !sets.isRunning(set),
                 let next = sets.next(set, among: snapshots, now: now)
             else { return false }
-            let isFirst = !snapshots.contains { $0.notes.set == set.name }
+            let isFirst = !snapshots.contains(where: set.owns)
             return next.advanced(by: isFirst ? .zero : delay) <= now
         }
     }
@@ -306,9 +311,7 @@ package actor OwnerSchedule {
 
     /// In good time, so that one that fails can be done again.
     private func drill() async throws {
-        guard context.settings.drillWithin > .zero, !context.hasNowhereToStore, try await !owner.needsDisk() else {
-            return
-        }
+        guard context.settings.drillWithin > .zero, !context.hasNowhereToStore else { return }
         let last = Dictionary(
             try await context.catalog.drills().map { ($0.set, $0.failed == 0 ? $0.finishedAt : nil) },
             uniquingKeysWith: { $1 })
@@ -321,6 +324,7 @@ package actor OwnerSchedule {
             {
                 continue
             }
+            guard try await !owner.needsDisk(for: snapshot) else { continue }
             do {
                 _ = try await perform("drill", of: snapshot.notes.set) {
                     try await $0.drill(snapshot, files: OwnerService.filesPerDrill, observer: self.observer)

@@ -57,7 +57,7 @@ extension OwnerService {
         namedMax: Int = 100, without superseded: Restore.Superseded? = nil, filter: RestoreFilter? = nil,
         accounts: AccountMap = AccountMap(), place: SystemPath? = nil
     ) async throws -> RestoreProgress {
-        try requireStore()
+        try await requireStore(of: snapshot)
         let context = await workContext()
         let (result, took) = try await timed {
             try await board.showing(.restore, snapshot.notes.set, to: observer) { shown in

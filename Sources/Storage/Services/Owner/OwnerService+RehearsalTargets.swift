@@ -8,8 +8,12 @@ extension OwnerService {
         guard rehearsalPorts != nil, !context.settings.readsOnly, try await context.catalog.head() != nil else {
             return []
         }
-        let stores = context.stores.all.filter { $0.store.role != nil }.map { RehearsalTarget.store($0.store) }
-        let hasHolders = try await !context.holdingNodes().isEmpty && !context.settings.isAlone
+        // Nor does a destination that no set goes to.
+        let reach = try await context.catalog.snapshots().newestOfEach.map(\.notes.reach)
+        let all = reach.reduce(reach.first ?? .everywhere) { $0.union($1) }
+        let stores = context.stores.all.filter { $0.store.role != nil && all.includes(store: $0.id) }
+            .map { RehearsalTarget.store($0.store) }
+        let hasHolders = try await !context.holdingNodes().isEmpty && !context.settings.isAlone && all.includesMembers
         return stores + (hasHolders ? [.holders] : [])
     }
 
@@ -18,7 +22,7 @@ extension OwnerService {
     func reasonToPostpone(_ target: RehearsalTarget) async throws -> String? {
         guard let id = target.store?.id else {
             guard context.settings.hasBroker, context.broker.problem == nil else { return "the broker is unreachable" }
-            let backups = try await recoverability(without: context.stores.ids).backups
+            let backups = try await recoverability(without: context.stores.ids).backups.filter(\.goesToMembers)
             guard !backups.isEmpty else { return "there is no complete snapshot" }
             return backups.allSatisfy { $0.spareHolders >= 0 } ? nil : try await shortageAtHolders()
         }

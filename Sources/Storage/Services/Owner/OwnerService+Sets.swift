@@ -17,6 +17,9 @@ extension OwnerService {
         _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
     ) async throws -> BackupReport {
         try await sets.running(set, time: context.time, explain: explain) {
+            if context.policy.exportDisk != nil { try requireMembers(set.reach, of: set.name, to: "export it") }
+            // Otherwise the backup would read every file again for a new destination, and miss the set's history.
+            try await followSets([set], observer: OperationEvent.observer(emit))
             var before: CommandReport?
             let start = context.time.now
             if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }

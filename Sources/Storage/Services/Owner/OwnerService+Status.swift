@@ -27,6 +27,9 @@ extension OwnerService {
             sets: sets.reports(among: try await context.catalog.snapshots(), time: context.time),
             drills: drills, drillWithin: context.settings.drillWithin,
             hold: background.hold)
+        for (index, set) in status.sets.enumerated() {
+            status.sets[index].to = sets.all.first { $0.name == set.name }.flatMap { names(of: $0.reach) }
+        }
         let partial = try await context.catalog.allSnapshots().partial
         status.partialSnapshots = partial.isEmpty ? nil : partial.map(SnapshotReport.init)
         status.recoveredAt = try await context.lastRecovery()?.milliseconds

@@ -59,7 +59,7 @@ package struct BackupReport: Codable, Sendable, Equatable {
     package var forgottenSnapshots: [SnapshotReport]?
     /// The own stores after the backup; nil if there are none.
     package var stores: [StoreStatus]?
-    /// The node has no peers, so `quorum` and `fewestReplicas` count its stores; nil otherwise.
+    /// The node has no peers, or the set does not go to them, so `quorum` and `fewestReplicas` count its stores; nil otherwise.
     package var isAlone: Bool?
     /// The node has peers, but they alone could not give the snapshot back; nil otherwise.
     package var isOnlyInStores: Bool?
@@ -95,7 +95,7 @@ extension BackupReport {
         spareHolders = result.outlook.spareHolders
         peerProblem = result.placement.peerProblem
         if result.outlook.isOnlyInStores { isOnlyInStores = true }
-        if settings.isAlone {
+        if settings.isStoresOnly {
             (isAlone, isInPieces) = (true, false)
             quorum = result.outlook.completeStores.count
             fewestReplicas = quorum

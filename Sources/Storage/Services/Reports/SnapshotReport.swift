@@ -52,3 +52,13 @@ extension SnapshotReport {
         doubts = snapshot.notes.shrinkMarks.isEmpty ? nil : snapshot.notes.shrinkMarks.map(\.cause)
     }
 }
+
+extension [SnapshotReport] {
+    /// Before a set takes a name: its retention policy would forget the snapshots that a removed set has left.
+    package func requireNone(ofSet name: String) throws(Failure) {
+        guard contains(where: { $0.set == name }) else { return }
+        throw Failure(
+            .usage, "there are snapshots of another set named \(name); nothing was changed",
+            hint: "choose another name, or forget those snapshots first")
+    }
+}

@@ -4,6 +4,8 @@ import QuloudOwner
 /// What the configuration has backed up together, under a name.
 package struct BackupSet: Sendable, Equatable {
     package let name: String
+    /// Snapshots that still have one of these names are its own.
+    package var formerNames: [String] = []
     /// Absolute.
     package var paths: [String]
     /// `nil`: only when somebody asks.
@@ -49,6 +51,8 @@ package struct BackupSet: Sendable, Equatable {
 }
 
 extension BackupSet {
+    func owns(_ snapshot: Snapshot) -> Bool { snapshot.notes.set == name || formerNames.contains(snapshot.notes.set) }
+
     /// The usual settings, with how and on how many nodes its chunks are to lie.
     func placing(_ usual: OwnerSettings) -> OwnerSettings {
         var settings = usual

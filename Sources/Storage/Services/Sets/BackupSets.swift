@@ -171,13 +171,13 @@ package final class BackupSets: Sendable {
         }
     }
 
-    /// When it is backed up next; `nil` for a set without a schedule.
+    /// When it is backed up next; `nil` for a set without a schedule, or one that is suspended.
     /// - Parameter snapshots: all, in order of their numbers.
     package func next(_ set: BackupSet, among snapshots: [Snapshot], now: Timestamp) -> Timestamp? {
         let record = records.withLock { $0[set.name] } ?? Record()
         if record.isRetryDue, !set.isSuspended { return now.advanced(by: .zero - DueRule.missed) }
-        guard let schedule = set.schedule else { return nil }
-        let made = snapshots.last { $0.notes.set == set.name }?.createdAt
+        guard let schedule = set.schedule, !set.isSuspended else { return nil }
+        let made = snapshots.last(where: set.owns)?.createdAt
         // If even a new snapshot is dated in the future, the set must not be backed up without end.
         let finished = made?.ifPast(at: now) == nil && made != nil ? record.finishedAt : nil
         let newest =
@@ -199,7 +199,7 @@ package final class BackupSets: Sendable {
         let now = time.now
         return all.map { set in
             let record = records.withLock { $0[set.name] } ?? Record()
-            let own = snapshots.filter { $0.notes.set == set.name }
+            let own = snapshots.filter(set.owns)
             var report = SetReport(
                 name: set.name, schedule: set.schedule?.text, snapshots: own.count,
                 firstAt: own.first { $0.notes.importMark == nil }?.createdAt.milliseconds,
@@ -211,6 +211,7 @@ package final class BackupSets: Sendable {
             if record.isRunning || report.nextAt ?? .max <= now.milliseconds {
                 report.idleSeconds = idle(set, isFirst: own.isEmpty, at: time.uptime)?.inSeconds
             }
+            if set.isSuspended { report.isSuspended = true }
             report.keepProblem = set.keep.ambiguity
             if !set.after.isEmpty, let problem = afterCommands[set.name], !(problem.isEmpty && record.isRunning) {
                 report.afterProblem = problem.isEmpty ? "did not run, because the backup was interrupted" : problem
@@ -224,6 +225,10 @@ package final class BackupSets: Sendable {
 package struct SetReport: Codable, Sendable, Equatable {
     package var name: String
     package var schedule: String?
+    /// True if its schedule is suspended; otherwise absent.
+    package var isSuspended: Bool?
+    /// The names of its stores, and "@members" for the network; nil if it goes everywhere.
+    package var to: [String]?
     package var snapshots: Int
     /// When the first snapshot was made, not counting imported ones.
     package var firstAt: Int64?

@@ -71,6 +71,13 @@ package struct RestoreHold: Sendable {
         try file.write(state)
     }
 
+    func rename(_ old: String, to new: String) throws {
+        guard var state = try file.read(), let remainder = state.sets.removeValue(forKey: old) else { return }
+        state.sets.updateValue(remainder, forKey: new)
+        if state.outdated.remove(old) != nil { state.outdated.insert(new) }
+        try file.write(state)
+    }
+
     func record(_ remainder: RestoreRemainder, of set: String) throws {
         guard var state = try file.read() else { return }
         state.sets[set] = remainder

@@ -96,8 +96,11 @@ package actor StoreKeeper {
         guard busySince(id) != nil, context.stores[id]?.store.role != nil,
             let summary = try? await context.catalog.summary(), summary.chunks > 0
         else { return false }
-        let hasCompleteStore = context.stores.attached.contains { summary.lacking(at: $0.id) == 0 }
-        return hasCompleteStore || hasPeers && summary.chunksBelowQuorum == 0
+        let complete = context.stores.attached.filter { summary.lacking(at: $0.id) == 0 }
+        return (summary.reaches.keys + [.everywhere]).allSatisfy { reach in
+            !reach.includes(store: id) || complete.contains { reach.includes(store: $0.id) }
+                || reach.includesMembers && hasPeers && summary.chunksBelowQuorum == 0
+        }
     }
 
     private func stop(_ id: NodeID) async {

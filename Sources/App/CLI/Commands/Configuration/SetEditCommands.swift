@@ -19,6 +19,7 @@ struct AddSetCommand: Command {
         var settings = settings
         (settings.words["name"], settings.words["paths"]) = ([name], try session.existing(paths))
         _ = try session.existing(settings.words["exclude_file"] ?? [])
+        if settings.words["to"] == [] { settings.words["to"] = nil }
         settings.words["schedule"] = settings.words["schedule"] ?? [Self.usualSchedule]
         let values = try settings.toml(for: ConfigurationKey.backupKeys, session)
         func change(_ edit: inout ConfigurationEdit) throws {
@@ -27,6 +28,7 @@ struct AddSetCommand: Command {
                     "a backup set named \(name) already exists",
                     hint: "run `quloud sets edit \(Wording.argument(name))` to change it")
             }
+            try edit.freeName(name, session.paths)
             edit.append(values)
         }
         guard try await session.forecast(ofSet: name, isDry: isDry, after: change) else { return }
@@ -43,11 +45,21 @@ struct EditSetCommand: Command {
     var removedPaths: [String]
     var removedExcludes: [String]
     var unset: [String] = []
-    var isDry: Bool
+    var isDry = false
+    var verb = "changed"
+
+    /// For `quloud sets suspend` and `quloud sets resume`.
+    init(_ name: String, _ arguments: Arguments, isSuspended: Bool) throws(UsageError) {
+        (self.name, settings) = (name, try KeySettings(arguments, options: [:], keys: []))
+        (addedPaths, removedPaths, removedExcludes) = ([], [], [])
+        if isSuspended { settings.words["suspended"] = ["true"] } else { unset = ["suspended"] }
+        verb = isSuspended ? "suspended" : "resumed"
+    }
 
     init(_ name: String, _ settings: KeySettings, _ arguments: Arguments) throws(UsageError) {
         (self.name, self.settings) = (name, settings)
         isDry = arguments.flag("dry-run")
+        if settings.words["to"] == [] { (self.settings.words["to"], unset) = (nil, ["to"]) }
         addedPaths = try KeySettings.texts(arguments.values("add-path"))
         removedPaths = try KeySettings.texts(arguments.values("remove-path"))
         removedExcludes = try KeySettings.texts(arguments.values("remove-exclude"))
@@ -72,8 +84,7 @@ struct EditSetCommand: Command {
             }
         }
         guard try await session.forecast(ofSet: name, isDry: isDry, after: change) else { return }
-        let edited = try await session.edit(change)
-        try session.show(name, "changed", edited)
+        try session.show(name, verb, try await session.edit(change))
     }
 
     private func changes(to set: Configuration.Backup, _ session: Session) throws -> KeySettings {
@@ -135,7 +146,7 @@ struct DumpPasswordCommand: Command {
 }
 
 extension [Configuration.Backup] {
-    fileprivate func index(named name: String) throws(Failure) -> Int {
+    func index(named name: String) throws(Failure) -> Int {
         if let index = firstIndex(where: { $0.name == name }) { return index }
         let nearest = Suggestion.nearest(to: name, among: map(\.name))
         throw Failure(
@@ -176,13 +187,15 @@ extension Session {
             "\(text) (for example \(time.date(schedule.next(after: Timestamp(milliseconds: time.now)).milliseconds)))"
     }
 
-    fileprivate func show(_ name: String, _ verb: String, _ edited: Edited) throws {
+    func show(_ name: String, _ verb: String, _ edited: Edited) throws {
         let set = ConfiguredSet(edited.configuration.backups[try edited.configuration.backups.index(named: name)])
         var facts = Facts()
         facts.add("paths", set.paths.joined(separator: ", "))
         if !set.excludes.isEmpty { facts.add("excludes", set.excludes.joined(separator: ", ")) }
         facts.add(
             "schedule", set.schedule.map(Self.explained) ?? "manual; run `quloud backup \(Wording.argument(name))`")
+        if set.isSuspended == true { facts.add("suspended", "until `quloud sets resume \(Wording.argument(name))`") }
+        if let to = set.to { facts.add("to", to.joined(separator: ", ")) }
         for key in ConfigurationKey.backupKeys.sorted(by: { $0.shown.name < $1.shown.name }) {
             if let value = set.options[key.name] { facts.add(key.shown.name, value) }
         }

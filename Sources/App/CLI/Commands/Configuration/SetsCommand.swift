@@ -7,7 +7,9 @@ import QuloudPresentation
 struct SetsCommand: Command {
     private static let keys = [
         "schedule": "schedule", "exclude": "excludes", "exclude-file": "exclude_file", "tag": "tags", "dump": "dumps",
+        "to": "to",
     ]
+    private static let everywhere = "@everywhere"
     private static let editOptions = [
         Option("add-path", value: "PATH", isRepeatable: true), Option("remove-path", value: "PATH", isRepeatable: true),
         Option("remove-exclude", value: "PATTERN", isRepeatable: true),
@@ -18,7 +20,8 @@ struct SetsCommand: Command {
             Option("schedule", value: "WHEN"),
             Option("exclude", letter: "e", value: "PATTERN", isRepeatable: true, isRaw: true),
             Option("exclude-file", value: "FILE", isRaw: true), Option("tag", value: "WORD", isRepeatable: true),
-            Option("dump", value: "URL", isRepeatable: true), KeySettings.option, Option("dry-run", letter: "n"),
+            Option("dump", value: "URL", isRepeatable: true), Option("to", value: "DESTINATION", isRepeatable: true),
+            KeySettings.option, Option("dry-run", letter: "n"),
         ] + RetentionOptions.options
 
     static let definition = CommandDefinition(
@@ -28,6 +31,9 @@ struct SetsCommand: Command {
             Usage: quloud sets [list]
                    quloud sets add NAME PATH... [options]
                    quloud sets edit NAME [options]
+                   quloud sets rename NAME NEW_NAME
+                   quloud sets suspend NAME
+                   quloud sets resume NAME
                    quloud sets remove NAME
                    quloud sets password URL < FILE
 
@@ -37,9 +43,15 @@ struct SetsCommand: Command {
             a set stops its backups and keeps its snapshots. password saves the password for the user and
             server of a --dump URL, from standard input; empty input removes it.
 
+            A renamed set keeps its snapshots. A suspended set is not backed up by its schedule, and status
+            says so. A set goes to every store and to the members, unless --to names its destinations. A new
+            destination also gets the set's earlier snapshots; a dropped one keeps them until they are pruned.
+
             Options:
               --schedule WHEN     for example "daily 2:30am", "sat-sun 09:00", "every 6 hours", a crontab
                                   line, or "manual" (default for a new set: "\(AddSetCommand.usualSchedule)")
+              --to DESTINATION    a store's name, or @members; may be repeated, and replaces the earlier
+                                  choice; @everywhere restores the default
               --exclude PATTERN, -e   add an exclude pattern; may be repeated
               --exclude-file FILE   read more patterns from FILE at each backup
               --tag WORD          add a tag for the set's snapshots; may be repeated
@@ -60,11 +72,12 @@ struct SetsCommand: Command {
               quloud sets add documents ~/Documents ~/Pictures --keep-daily 7 --keep-monthly 12
               quloud sets edit documents --schedule "every 6 hours" --exclude "*.tmp"
               quloud sets edit documents -o exclude_caches=true
+              quloud sets add films ~/Films --to usb
               quloud sets remove documents
             """
     ) { arguments throws(UsageError) in
         let action = try arguments.nextIfAny("ACTION") ?? "list"
-        guard ["list", "add", "edit", "remove", "password"].contains(action) else {
+        guard ["list", "add", "edit", "rename", "suspend", "resume", "remove", "password"].contains(action) else {
             throw arguments.unknown(action: action)
         }
         if action != "edit" { try arguments.refuse(editOptions.map(\.name), with: action) }
@@ -73,6 +86,10 @@ struct SetsCommand: Command {
         if action == "password" { return DumpPasswordCommand(url: try arguments.next("URL")) }
         let name = try arguments.next("NAME")
         if action == "remove" { return RemoveSetCommand(name: name) }
+        if action == "rename" { return RenameSetCommand(name: name, newName: try arguments.next("NEW_NAME")) }
+        if action == "suspend" || action == "resume" {
+            return try EditSetCommand(name, arguments, isSuspended: action == "suspend")
+        }
         var settings = try KeySettings(arguments, options: keys, keys: ConfigurationKey.backupKeys)
         settings.words.merge(try RetentionOptions.settings(arguments)) { $1 }
         if let schedule = settings.words["schedule"]?.first?.lowercased(),
@@ -80,10 +97,17 @@ struct SetsCommand: Command {
         {
             settings.words["schedule"] = [""]
         }
+        if let to = settings.words["to"], to.contains(everywhere) {
+            guard to.count == 1 else {
+                throw UsageError(
+                    "--to \(everywhere) cannot be combined with other destinations", hint: arguments.helpHint)
+            }
+            settings.words["to"] = []
+        }
         guard settings.words["name"] == nil, settings.words["paths"] == nil else {
             throw UsageError(
                 "--option cannot set name or paths",
-                hint: "snapshots belong to a set by its name; to change the paths, use --add-path and --remove-path")
+                hint: "use `quloud sets rename`, or --add-path and --remove-path")
         }
         if action == "edit" { return try EditSetCommand(name, settings, arguments) }
         let first = settings.words["dumps"] == nil ? [try arguments.nextPath("PATH")] : []
@@ -96,9 +120,15 @@ struct SetsCommand: Command {
         guard !sets.isEmpty else {
             return session.output.note("no backup sets; run `quloud sets add NAME PATH` to add one")
         }
-        var table = Table([("set", .left), ("schedule", .left), ("keep", .left), ("paths", .left)])
+        let hasChoice = sets.contains { $0.to != nil }
+        var table = Table(
+            [("set", .left), ("schedule", .left), ("keep", .left)] + (hasChoice ? [("to", .left)] : []) + [
+                ("paths", .left)
+            ])
         for set in sets {
-            table.add([set.name, set.schedule ?? "manual", set.keep ?? "all", set.paths.joined(separator: ", ")])
+            let schedule = (set.schedule ?? "manual") + (set.isSuspended == true ? " (suspended)" : "")
+            let to = hasChoice ? [set.to?.joined(separator: ", ") ?? "everywhere"] : []
+            table.add([set.name, schedule, set.keep ?? "all"] + to + [set.paths.joined(separator: ", ")])
         }
         let copies = await session.copiesOfSets()
         session.output.list(sets, text: ([table.text] + copies).joined(separator: "\n\n"))

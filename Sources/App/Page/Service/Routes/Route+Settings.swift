@@ -65,6 +65,9 @@ extension Route {
         }
         let change = try make(edit)
         try await requireHolders(for: edit.values ?? [:], call)
+        if case .editSet(let name, let values) = change, let newName = values["name"]?.first, newName != name {
+            try await call.perform(SnapshotsRequest()).requireNone(ofSet: newName)
+        }
         if try await changesRetention(change, call) { try await call.require(.password) }
         return .json(try await call.administration.apply(change, to: revision))
     }

@@ -108,7 +108,9 @@ extension OwnerStatus {
             ("set", .left), ("schedule", .left), ("snapshots", .right), ("last", .left), ("next", .left),
         ])
         for set in sets {
-            let next = set.nextAt.map { $0 <= time.now ? "due now" : time.relative($0) } ?? "on demand"
+            let next =
+                set.nextAt.map { $0 <= time.now ? "due now" : time.relative($0) }
+                ?? (set.isSuspended == true ? "suspended" : "on demand")
             table.add([
                 set.name, set.schedule ?? "–", HumanText.number(set.snapshots), time.shortAgo(set.lastAt),
                 set.isRunning ? "running" : next,

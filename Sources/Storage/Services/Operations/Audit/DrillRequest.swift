@@ -23,7 +23,16 @@ package struct DrillRequest: Operation {
         let owner = try node.owner()
         return try await node.learningFromFailures {
             var reports: [DrillReport] = []
-            for snapshot in try await chosen(owner) {
+            let chosen = try await chosen(owner)
+            for snapshot in chosen {
+                // A set whose own disk is away must not keep the others from their drills.
+                if sets.isEmpty, !snapshot.notes.reach.includesMembers,
+                    chosen.contains(where: \.notes.reach.includesMembers), try await owner.needsDisk(for: snapshot)
+                {
+                    let text = "skipped \(snapshot.notes.set): its files are only in a store that is away"
+                    emit(.note(NoteReport(isWarning: true, text: text)))
+                    continue
+                }
                 reports.append(try await owner.drill(snapshot, files: files, observer: OperationEvent.observer(emit)))
             }
             return reports
@@ -63,7 +72,7 @@ extension OwnerService {
     }
 
     func drill(_ snapshot: Snapshot, files: Int, observer: @escaping Observer) async throws -> DrillReport {
-        try await requireDisks(to: "run a drill")
+        try await requireDisks(to: "run a drill", for: [snapshot])
         let (result, took) = try await timed {
             try await board.showing(.drill, snapshot.notes.set, to: observer) { shown in
                 try await checking(.drill, of: snapshot.notes.set) {

@@ -40,7 +40,10 @@ package struct RestoreRequest: Operation {
     /// known is restored all the same, and meanwhile it is found out whether that has to be said.
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RestoreReport {
         try node.owner().requireStore()
-        if try await node.owner().needsDisk() {
+        let named = all == true ? nil : try? await choose(of: node.owner()).snapshot
+        let needsDisk =
+            if let named { try await node.owner().needsDisk(for: named) } else { try await node.owner().needsDisk() }
+        if needsDisk {
             let away = try node.owner().context.stores.all.filter { $0.attached == nil }.map(\.absence)
             let text = "some data is only in a store that is away (\(away.joined(separator: "; ")))"
             emit(.note(NoteReport(isWarning: true, text: text)))
