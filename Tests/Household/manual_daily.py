@@ -39,6 +39,12 @@ class Daily(Reader):
         expect("photos" not in self.machine.sudo("quloud sets").output and self.snapshots("photos"), "its snapshots stay")
         self.machine.sudo("quloud sets add photos /srv/photos /srv/scans --schedule manual")
 
+    @follows("backup", "Rename or suspend a set")
+    def a_set_is_suspended_and_renamed(self, lines):
+        self.type(lines)
+        expect(self.snapshots("pictures"), "its snapshots have the new name")
+        self.machine.sudo("quloud sets rename pictures photos")
+
     @follows("backup", "Back up now")
     def backups_are_started_by_hand(self, lines):
         self.files(readme.DOCUMENTS, "report.odt")

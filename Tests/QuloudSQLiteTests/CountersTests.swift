@@ -22,6 +22,38 @@ import Testing
         }
     }
 
+    @Test(arguments: [4, 5, 6] as [UInt64]) func soItDoesWithStoresAndReaches(seed: UInt64) async throws {
+        try await withTemporaryFolder { folder in
+            let (catalog, twin) = (
+                try await SQLiteOwnerCatalog.open(at: folder + "/catalog.sqlite"), InMemoryOwnerCatalog()
+            )
+            let (entropy, stores) = (SeededEntropy(seed: seed), [NodeID.numbered(100), .numbered(101)])
+            let both: [any OwnerCatalog] = [catalog, twin]
+            for (number, role) in [(UInt64(100), StoreRole.extra), (101, .counted)] {
+                let node = Sample.accepted(Sample.replica(0, on: number, .valid)).node
+                for one in both { try await one.setRole(role, of: node) }
+            }
+            for round in 0..<120 {
+                try await change(both, entropy)
+                let ids = (0..<6).map { _ in ChunkID.numbered(UInt64(entropy.int(in: 0..<60))) }
+                let reach = Reach.only(
+                    stores: Set(stores.filter { _ in entropy.unit() < 0.5 }), members: entropy.unit() < 0.3)
+                for one in both {
+                    try await round.isMultiple(of: 2)
+                        ? one.setReach(of: ids, to: reach) : one.widenReach(of: ids, to: reach)
+                }
+                let summary = try await catalog.summary()
+                #expect(summary == (try await twin.summary()), "seed \(seed), round \(round)")
+                for store in stores {
+                    let lacking = try await catalog.chunks(lackingAt: store, numbered: 0..<1000, withUnplaced: false)
+                    #expect(summary.lacking(at: store) == lacking.count, "seed \(seed), round \(round)")
+                }
+            }
+            try await compare(catalog, twin, entropy)
+            try await catalog.close()
+        }
+    }
+
     /// One random call, the same to each.
     private func change(_ catalogs: [any OwnerCatalog], _ entropy: SeededEntropy) async throws {
         func some(_ count: Int, _ make: () -> Replica) -> [Replica] { (0..<count).map { _ in make() } }

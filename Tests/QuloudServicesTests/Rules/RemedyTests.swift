@@ -116,6 +116,15 @@ import Testing
                 home.sets.append(BackupSet(name: "tax papers", paths: ["/home/disk"]))
                 home.restart()
             }, commands: ["backup"]),
+        .setSuspended: Row(
+            cause: { home in
+                home.sets[0].isSuspended = true
+                home.restart()
+            },
+            act: { home in
+                home.sets[0].isSuspended = false
+                home.restart()
+            }),
         .noSnapshot: Row(cause: forgetAll, act: { try await $0.backUp() }),
         .drillOld: Row(
             cause: { home in

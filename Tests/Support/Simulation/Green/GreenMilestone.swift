@@ -49,4 +49,5 @@ enum GreenMilestone: String, CaseIterable {
     case storeJoined = "own store: peers got the history of a node that was alone"
     case storeForgotten = "own store: the catalog forgot copies, and none was released"
     case storeGreen = "own store: healthy is green"
+    case chosenGreen = "sets with their own destinations: healthy is green"
 }

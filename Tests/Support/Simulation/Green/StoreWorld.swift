@@ -29,6 +29,7 @@ final class StoreWorld {
     var order: [SnapshotID] = []
     var stores: [Store] = []
     var holders: [GreenHolder] = []
+    var sets: [BackupSet]
     private var keeper: StoreKeeper?
     private let seed: UInt64
     private let database: SQLiteOwnerCatalog?
@@ -38,7 +39,7 @@ final class StoreWorld {
 
     init(seed: UInt64, on stage: GreenStage, in folder: String, tally: Tally) async throws {
         (self.seed, self.stage, self.tally) = (seed, stage, tally)
-        sources = GreenSources(seed: seed)
+        (sources, sets) = (GreenSources(seed: seed), [stage.plan.sets[0]])
         let path = folder + "/catalog.sqlite"
         database = seed % 2 == 0 ? try await .open(at: path, executor: SimulatedExecutor(stage.scheduler)) : nil
         let disk = try database.map { try GreenMachine.Disk($0, on: stage) } ?? GreenMachine.Disk(on: stage)
@@ -158,12 +159,12 @@ final class StoreWorld {
         reach(.storeJoined)
     }
 
-    private func addHolders() async throws {
+    func addHolders() async throws {
         holders = try (1...stage.plan.places).map { try GreenHolder($0, isOnSite: false, on: stage) }
         try await stage.clock.sleep(for: .seconds(5))
     }
 
-    private func addStore(_ name: String) throws {
+    func addStore(_ name: String) throws {
         let secret = SecretBytes(copying: stage.freshEntropy().bytes(NodeKeys.secretCount))
         let place = InMemoryStorePlace(isBucket: name == "cloud")
         let key = try StoreKeyFile(.init(secret: secret, name: name), for: GreenMachine.keys(words))
@@ -175,13 +176,13 @@ final class StoreWorld {
         stores.append(Store(own: own, place: place))
     }
 
-    private func restart(losingIndexes: Bool = false) async throws {
+    func restart(losingIndexes: Bool = false, on disk: GreenMachine.Disk? = nil) async throws {
         await keeper?.close()
         owner.end()
         for number in stores.indices where losingIndexes { stores[number].index = InMemoryChunkIndex() }
         // Audits release unlisted copies, as they do at the size of real data.
         owner = try await GreenMachine(
-            "owner", words: words, disk: owner.disk, tree: sources.tree, sets: [set], on: stage,
+            "owner", words: words, disk: disk ?? owner.disk, tree: sources.tree, sets: sets, on: stage,
             isAlone: holders.isEmpty, largeFrom: 2)
         keeper = try await attach(stores, to: owner, mayWrite: true)
     }
