@@ -284,8 +284,7 @@ package actor OwnerSchedule {
         let held = try heldSets(snapshots).union(started)
         let now = context.time.now
         return candidates.first { set in
-            guard held.isDisjoint(with: set.formerNames + [set.name]), !context.hasNowhereToStore(set.reach),
-                !isPaused(set.name), !sets.isRunning(set),
+            guard held.isDisjoint(with: set.formerNames + [set.name]), !isPaused(set.name), !sets.isRunning(set),
                 let next = sets.next(set, among: snapshots, now: now)
             else { return false }
             let isFirst = !snapshots.contains(where: set.owns)

@@ -18,8 +18,6 @@ extension OwnerService {
     ) async throws -> BackupReport {
         try await sets.running(set, time: context.time, explain: explain) {
             if context.policy.exportDisk != nil { try requireMembers(set.reach, of: set.name, to: "export it") }
-            // Otherwise the backup would read every file again for a new destination, and miss the set's history.
-            try await followSets([set], observer: OperationEvent.observer(emit))
             var before: CommandReport?
             let start = context.time.now
             if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }
@@ -46,6 +44,8 @@ extension OwnerService {
     private func back(
         _ set: BackupSet, forcesReading: Bool, label: String, after dump: DumpRun?, emit: @escaping Emit
     ) async throws -> BackupReport {
+        // Otherwise the backup would read every file again for a new destination, and miss the set's history.
+        try await followSets([set], observer: OperationEvent.observer(emit))
         var (task, settings) = try await work(of: set, forcesReading: forcesReading, label: label)
         task.dump = dump
         if !set.locations.isEmpty, !set.dumps.isEmpty {
