@@ -84,12 +84,7 @@ package struct Daemon: Sendable {
                 return nil
             }
             group.addTask {
-                var runner = runner
-                runner.origin = .schedule
-                let administration = file.map {
-                    PageAdministration(of: runner, file: $0, directory: environment.directory, reloader: reloader)
-                }
-                await administration?.finishReplacements(of: node)
+                await finishReplacements(runner)
                 await untilCancelled()
                 return nil
             }
@@ -160,6 +155,15 @@ package struct Daemon: Sendable {
             if hasWorked != false { backoff.reset() }
             if !node.environment.directory.awaitsSettings { await upkeep()?.proposeSettings() }
         }
+    }
+
+    private func finishReplacements(_ runner: DaemonRunner) async {
+        guard let file else { return }
+        var scheduled = runner
+        scheduled.origin = .schedule
+        let directory = runner.node.environment.directory
+        await PageAdministration(of: scheduled, file: file, directory: directory, reloader: runner.reloader)
+            .finishReplacements(of: runner.node)
     }
 
     private func reloadWhenAsked(_ reloader: Reloader, _ logger: Logger) async {

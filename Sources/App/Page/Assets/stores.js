@@ -195,7 +195,7 @@ export function storeView(query) {
     const store = current();
     return store && render(store);
   });
-  const findings = () => overview.status.findings.filter((one) => one.about === name && one.subject === "stores");
+  const findings = () => overview.status.findings.filter((one) => one.about === name && /^(own_store|bucket)_/.test(one.name ?? ""));
   const room = current()?.isReadOnly === false && card("Make room", afterJobs(() => roomList(name)));
   return [
     live(() => {

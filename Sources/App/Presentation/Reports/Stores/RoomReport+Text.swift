@@ -39,8 +39,8 @@ extension RoomChoice {
     }
 
     package func command(for store: String) -> String {
-        "quloud stores room \(Wording.argument(store)) \(kind.rawValue)"
-            + (backup.map { " " + Wording.argument($0) } ?? "")
+        let words = [store, kind.rawValue, backup].compactMap(\.self).map { Wording.argument($0) }
+        return (["quloud", "stores", "room"] + words).joined(separator: " ")
     }
 }
 
