@@ -76,6 +76,7 @@ package struct StoreChanges: StoreAdministration {
             try await edit { [paths] edit in
                 let before = try edit.before(paths)
                 try edit.put(try Self.heir(new, of: old, in: before), among: before.stores)
+                try edit.addDestination(new, beside: old, paths)
             }
         }
         let stores = try await node.perform(StoresRequest()) { _ in }
@@ -146,6 +147,7 @@ package struct StoreChanges: StoreAdministration {
     package func remove(_ name: String, isForced: Bool) async throws -> StoreRemoval {
         let configuration = try await load()
         let store = try configuration.store(called: name)
+        try configuration.requireOtherDestinations(besides: name)
         let status = try await node.perform(StoresRequest(weighing: name)) { _ in }.first { $0.name == name }
         let stranded = try await node.perform(StrandedDataRequest(name)) { _ in }
         if !isForced { try await requireSpare(name, status, stranded) }
@@ -186,6 +188,7 @@ package struct StoreChanges: StoreAdministration {
                 heir.replaces = ""
                 try edit.put(heir, among: stores)
             }
+            try edit.removeDestination(store.name, paths)
             try edit.remove(ConfigurationKey.store, at: index)
         }
         StoreChoice.forgetCredentials(of: store, in: configuration)

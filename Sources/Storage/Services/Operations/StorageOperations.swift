@@ -32,6 +32,7 @@ package enum StorageOperations {
         SpareStrangersRequest.self,
         // Own stores
         StoresRequest.self, EjectStoreRequest.self, StoreKeyRequest.self, HandBackRequest.self,
+        RoomRequest.self, MakeRoomRequest.self, ReplaceStoreRequest.self, StrandedDataRequest.self,
         // Hosting
         HubStatusRequest.self, OfferHostRequest.self, ChangeHostsRequest.self,
         // Node

@@ -81,6 +81,7 @@ extension OwnerService {
     private func copy(_ old: KnownStore, to new: KnownStore, _ observer: @escaping Observer) async throws -> Failure? {
         // A backup that began before the new store was added writes only to the old one.
         while board.work.contains(where: { $0.kind == .backup }) { try await context.time.sleep(for: .seconds(1)) }
+        try await inherit(from: old.id, to: new.id, observer: observer)
         try await catchUpStores(observer: observer)
         if let failure = unusable(new, inPlaceOf: old) { return failure }
         let (oldName, newName) = (old.store.name, new.store.name)
