@@ -30,9 +30,13 @@ extension PageAdministration {
             do {
                 for new in try await owner.dueReplacements() {
                     let old = try owner.store(named: new).store.replaces ?? ""
+                    let mount = (try? owner.store(named: old)).flatMap { DiskMount.installed(on: $0.store.site.place) }
                     _ = try await storeChanges.finishReplacing(by: new) { _ in }
                     guard (try? daemon.owner.value?.service.store(named: old)) == nil else { continue }
-                    let text = "it has all the data of store \(old), which was removed and can be unplugged"
+                    let text =
+                        "it has all the data of store \(old), which was removed"
+                        + (mount?.isMounted == false ? " and can be unplugged" : "")
+                        + (mount.map { "; \($0.leftoverAdvice)" } ?? "")
                     logger.noting(Note(.ownStoreReplaced, subject: "store \(new)", text))
                 }
                 backoff.reset()

@@ -24,12 +24,12 @@ extension DiskMount {
         ConfigurationPaths.dataDirectory(ofServiceWith: file) == ConfigurationPaths.machineDataDirectory
     }
 
-    /// Those that nothing needs without this store. If it is gone already, they are found by the name in the unit: the
+    /// Those that nothing needs without this store. If it is gone already, they are found by its name or place: the
     /// web UI cannot delete one, and a setup may have been given up.
     package static func installed(onlyFor name: String, among stores: [Configuration.Store]) -> [DiskMount] {
         installed.filter { mount in
             let users = stores.filter { ($0.place + "/").hasPrefix(mount.place + "/") }.map(\.name)
-            return users == [name] || users.isEmpty && mount.store == name
+            return users == [name] || users.isEmpty && (mount.place == name || mount.store == name)
         }
     }
 
@@ -50,10 +50,10 @@ extension DiskMount {
     var content: [UInt8]? { try? AtomicFile.read(file, sizeMax: 1 << 16) }
     package var isMounted: Bool { MountTable.read().contains { $0.folder == Array(place.utf8) } }
 
-    /// For an owner who has removed a store without root's rights.
-    package static func leftover(of store: String) -> String {
-        "the disk is still mounted whenever it is plugged in; to end that, run "
-            + "`sudo quloud stores remove \(Wording.argument(store))`"
+    /// For an owner who has removed a store without root's rights. It names the place: a new store may get the name.
+    package var leftoverAdvice: String {
+        "its disk is still mounted whenever it is plugged in; to end that, run "
+            + "`sudo quloud stores remove \(Wording.argument(place))`"
     }
 
     /// Writes the unit, and mounts the disk unless it is mounted.

@@ -158,7 +158,7 @@ package struct StoreChanges: StoreAdministration {
                 "\nit had the only replica of \(SafeText.line(stranded.text))"
                 + "\nif that is gone for good, `quloud repair --accept-losses` ends the alarm"
         }
-        return StoreRemoval(status: status, text: text)
+        return StoreRemoval(status: status, text: text, advice: DiskMount.installed(on: store.place)?.leftoverAdvice)
     }
 
     private func requireSpare(_ name: String, _ status: StoreStatus?, _ stranded: [StrandedData]) async throws {
@@ -192,6 +192,11 @@ package struct StoreChanges: StoreAdministration {
             try edit.remove(ConfigurationKey.store, at: index)
         }
         StoreChoice.forgetCredentials(of: store, in: configuration)
+        // Without its store, the disk could not be ejected any more.
+        for mount in DiskMount.installed(onlyFor: store.name, among: configuration.stores)
+        where mount.place == store.place {
+            try? await mount.eject()
+        }
     }
 }
 

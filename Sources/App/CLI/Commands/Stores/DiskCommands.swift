@@ -110,7 +110,7 @@ struct RemoveDiskCommand: Command {
         guard ProcessUser.isRoot, !NodePart.isThisProcess, !mounts.isEmpty else {
             try session.becomeUserOfNode()
             try await removal.run(session)
-            if !mounts.isEmpty, !NodePart.isThisProcess { session.output.warning(DiskMount.leftover(of: name)) }
+            for mount in mounts where !NodePart.isThisProcess { session.output.warning(mount.leftoverAdvice) }
             return
         }
         if store != nil { try await NodePart.run() }
@@ -118,7 +118,7 @@ struct RemoveDiskCommand: Command {
             try await mount.remove()
             if mount.isMounted {
                 session.output.warning(
-                    "\(mount.place) is in use; run `sudo umount \(mount.place)` before you unplug it")
+                    "\(mount.place) is in use; run `sudo umount \(Wording.argument(mount.place))` before you unplug it")
             }
             session.output.note("the disk is no longer mounted when it is plugged in")
         }

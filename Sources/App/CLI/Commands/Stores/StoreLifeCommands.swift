@@ -49,10 +49,8 @@ struct ReplaceStoreCommand: Command {
         guard try !session.existingNode().configuration.stores.contains(where: { $0.name == old }) else {
             throw Failure(.partly, "the replacement was cancelled meanwhile; both stores stay")
         }
-        if DiskMount.isForService(with: try session.existingFile()),
-            !DiskMount.installed(onlyFor: old, among: stores).isEmpty
-        {
-            session.output.note(DiskMount.leftover(of: old))
+        if let mount = stores.first(where: { $0.name == old }).flatMap({ DiskMount.installed(on: $0.place) }) {
+            session.output.note("\(old): \(mount.leftoverAdvice)")
         }
         let text = "store \(new) has taken the place of \(old), which was removed; its data was left as it is"
         try session.conclude(status, text: text, nil)

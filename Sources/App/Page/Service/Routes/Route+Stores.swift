@@ -46,7 +46,7 @@ extension Route {
             struct Body: Decodable { let name: String, isForced: Bool? }
             let body = try call.body(Body.self)
             let removal = try await call.administration.stores.remove(body.name, isForced: body.isForced == true)
-            return .outcome(removal.status, removal.text)
+            return .outcome(removal.status, [removal.text, removal.advice].compactMap(\.self).joined(separator: "\n"))
         },
         .post("accept-losses", .password) { call in
             try call.begin("Repair", HealRequest(acceptsLosses: true)) { ($0.text, $0.shortfall) }

@@ -21,6 +21,10 @@ package struct StoreRemoval: Sendable {
     /// As it was before.
     package let status: StoreStatus?
     package let text: String
+    /// What is left for root to do.
+    package let advice: String?
 
-    package init(status: StoreStatus?, text: String) { (self.status, self.text) = (status, text) }
+    package init(status: StoreStatus?, text: String, advice: String? = nil) {
+        (self.status, self.text, self.advice) = (status, text, advice)
+    }
 }
