@@ -29,6 +29,7 @@ import database_releases
 import delegate
 import disasters
 import discovery
+import disk_in_browser
 import disk_life
 import earned_green
 import export_restore
@@ -53,6 +54,7 @@ import outsiders
 import own_buckets
 import own_stores
 import places
+import plugged_disks
 import poor_paths
 import programs
 import questions
@@ -102,6 +104,7 @@ STORIES = {
     "previous-holder": delegate.previous_holder, "delegate-pieces": delegate.pieces,
     **database_releases.STORIES,
     "disk-damaged": damaged_disk.story, "earned-green": earned_green.story, "saved-files": saved_files.story, "slow-recovery": slow_recovery.story, **rejoining.STORIES,
+    "plugged-disks": plugged_disks.story, "disk-in-browser": disk_in_browser.story,
     "rehearsals": rehearsals.story, "hardening": hardening.story, "break-in": break_in.story,
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
@@ -114,6 +117,7 @@ SHORT_FORM = [
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "undo", "one-port", "broker-crash",
     "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "disk-life", "rejoin-wizard",
+    "plugged-disks", "disk-in-browser",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

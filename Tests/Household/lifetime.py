@@ -11,7 +11,7 @@ import full_stores
 import lifetime_files as files
 import peers
 import readme
-from disks import Disk
+from disks import Disk, with_hotplug
 from fleet import Failed
 from lifetime_figures import Figures
 from lifetime_files import LONG, SHORT
@@ -348,6 +348,21 @@ def the_last_good_dump_is_back(home):
     expect(home.nas.path(DUMP).read_text() == DUMP_HEADING + DUMP_ROWS + DUMP_ENDING, "the dump has its rows")
 
 
+def the_disk_is_mounted_whenever_it_is_plugged_in(home):
+    nas, disk = with_hotplug(home.nas), home.disk
+    nas.sudo("quloud stores eject usb")
+    disk.unplug()
+    disk.attach(nas)
+    before = home.status()["owner"]["chunks"]
+    nas.sudo(f"quloud stores add usb {disk.device}").says("changed store usb")
+    nas.sudo("quloud stores eject usb").says("you can unplug it")
+    disk.detach()
+    disk.attach(nas)
+    until("the disk is back", lambda: home.state_of("usb") != "ready")
+    home.await_green()
+    expect(home.status()["owner"]["chunks"] == before, "nothing was lost or added")
+
+
 def the_machine_is_recovered_from_the_disk_alone(home):
     lost = home.lose_machine()
     for friend in home.friends:
@@ -395,6 +410,7 @@ EVENTS = [
     the_nightly_dump_comes_back_empty,
     the_machine_is_recovered_from_the_disk_alone,
     the_last_good_dump_is_back,
+    the_disk_is_mounted_whenever_it_is_plugged_in,
 ]
 # Each takes minutes at any size. The stories store-states and disk-life have them on less data.
 LONG_FORM_ONLY = [the_disk_hangs_for_a_night, the_disk_is_emptied_by_mistake, the_disk_is_replaced_by_a_larger_one]

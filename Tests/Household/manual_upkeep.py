@@ -111,7 +111,7 @@ class Upkeep(Reader):
         for name in "odd", "even":
             self.machine.sudo(f"quloud stores remove {name} --force")
 
-    @follows("disks-and-buckets", "Add a disk")
+    @follows("disks-and-buckets", "Mount a disk yourself")
     def a_disk_is_added_again_at_another_mount_point(self, lines):
         self.usb.plug(self.machine)
         self.type(lines)
