@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudSystem
 import Testing
 
 @testable import QuloudTLS

@@ -1,6 +1,7 @@
 import FoundationEssentials
 import QuloudCore
 import QuloudCrypto
+import QuloudSystem
 import QuloudTestKit
 import Synchronization
 import Testing

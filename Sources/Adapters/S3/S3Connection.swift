@@ -5,6 +5,7 @@ import Synchronization
 /// A libcurl handle, which keeps its connection open between requests.
 final class S3Connection: Sendable {
     private let handle = Mutex<UnsafeMutableRawPointer?>(nil)
+    private let sockets = S3Sockets()
 
     deinit { handle.withLock { curl_easy_cleanup($0) } }
 
@@ -27,7 +28,13 @@ final class S3Connection: Sendable {
             quloud_curl_text(handle, CURLOPT_URL, "\(settings.endpoint)\(request.target(in: settings.address))")
             quloud_curl_text(handle, CURLOPT_CUSTOMREQUEST, request.method)
             Self.configure(handle, settings, bodySize: request.body.count)
-            return Self.perform(request, on: handle, CurlTransfer(handle, request.responseMax, isCancelled))
+            if !settings.endpoint.isOnLoopback { sockets.watch(handle) }
+            // libcurl asks whenever it has sent something.
+            let transfer = CurlTransfer(handle, request.responseMax) { [sockets] in
+                if request.body.count >= Uplink.largeWrite { sockets.pace() }
+                return isCancelled()
+            }
+            return Self.perform(request, on: handle, transfer)
         }
     }
 
@@ -36,9 +43,6 @@ final class S3Connection: Sendable {
         if settings.endpoint.isOnLoopback { quloud_curl_text(handle, CURLOPT_PROXY, "") }
         quloud_curl_text(handle, CURLOPT_USERAGENT, "quloud")
         if let file = Environment.authoritiesFile { quloud_curl_text(handle, CURLOPT_CAINFO, file) }
-        if !settings.endpoint.isOnLoopback {
-            quloud_curl_pointer(handle, CURLOPT_SOCKOPTFUNCTION, TCPTuning.curlCallback)
-        }
         let numbers: [(CURLoption, Int)] = [
             (CURLOPT_NOSIGNAL, 1), (CURLOPT_NOPROGRESS, 0), (CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1)),
             (CURLOPT_CONNECTTIMEOUT, settings.stallSeconds),

@@ -133,6 +133,10 @@ private final class Flow {
     let gate: Gate?
     /// Of this flow alone.
     var ownGate: Gate?
+    /// The target is a client, which may be behind this machine's uplink.
+    var isUpload = false
+    /// Since the uplink was last told. A meter may cut a chunk into small slices.
+    private var unpaced = 0
     var editFirst: (([UInt8]) -> [UInt8])?
     /// Sees the first bytes before they are read. Returns true if it has taken the source over.
     var divert: (([UInt8]) -> Bool)?
@@ -147,7 +151,10 @@ private final class Flow {
         self.gate = gate
     }
 
-    deinit { ownGate?.abandon() }
+    deinit {
+        ownGate?.abandon()
+        if isUpload { Uplink.shared.forget(target.number) }
+    }
 
     var interest: (TCPSocket, Readiness) {
         guard pending.isEmpty else { return (target, Readiness(write: true)) }
@@ -161,6 +168,13 @@ private final class Flow {
         }
         isSourceOver = true
         return true
+    }
+
+    private func pace(_ bytes: Int) {
+        unpaced += bytes
+        guard unpaced >= Uplink.largeWrite else { return }
+        unpaced = 0
+        Uplink.shared.pace(target.number)
     }
 
     /// Returns how many bytes it read.
@@ -178,6 +192,7 @@ private final class Flow {
             pending = ArraySlice(editFirst?(bytes) ?? bytes)
             editFirst = nil
             count = received
+            if isUpload { pace(received) }
             if allowance != nil { ownGate?.pay(received) }
         }
         let sent: Int? = pending.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> Int? in
@@ -291,6 +306,7 @@ private final class Forwarding {
         }
         let inner = try TCPSocket.connecting(to: server, Forwarder.settings)
         let up = Flow(from: inner, to: client, through: isMetered ? gates[0] : nil)
+        up.isUpload = true
         TCPTuning.prepareForLoss(client.number)
         let greeting = handlers.greeting
         up.editFirst = { greeting($0, remote) }

@@ -113,6 +113,7 @@ final class LinkWriter {
         plaintext.removeAll(keepingCapacity: true)
         _ = frame.appendFragment(at: offset, to: &plaintext)
         if pace.hasEcho { pace.spend(plaintext.count) }
+        if isPaced { Uplink.shared.count(plaintext.count) }
     }
 
     private func mark(on stream: TLSStream, withFragments: Bool) throws(LinkError) {

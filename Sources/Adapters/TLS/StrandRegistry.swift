@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudCrypto
+import QuloudSystem
 import Synchronization
 
 /// What the links of one carrier share about further connections: their budget, and those that the listener should expect.

@@ -1,3 +1,5 @@
+import QuloudSystem
+
 /// Decides when a link without BBR needs more connections: while it loses packets although no queue has formed, and for
 /// as long as more connections make it faster. Times are in seconds.
 struct WideningRule: Sendable {

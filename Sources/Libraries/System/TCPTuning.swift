@@ -38,13 +38,18 @@ package enum TCPTuning {
     /// A value for libcurl's `CURLOPT_SOCKOPTFUNCTION`, which sets small segments and keepalives.
     package static var curlCallback: UnsafeMutableRawPointer {
         let callback: @convention(c) (UnsafeMutableRawPointer?, Int32, UInt32) -> Int32 = { _, socket, _ in
-            do {
-                try TCPTuning.limitSegments(of: socket)
-                try TCPTuning.keepAlive(socket)
-                return 0
-            } catch { return 1 }
+            TCPTuning.prepareForCurl(socket)
         }
         return unsafeBitCast(callback, to: UnsafeMutableRawPointer.self)
+    }
+
+    /// Returns what `CURLOPT_SOCKOPTFUNCTION` has to return.
+    package static func prepareForCurl(_ socket: Int32) -> Int32 {
+        do {
+            try limitSegments(of: socket)
+            try keepAlive(socket)
+            return 0
+        } catch { return 1 }
     }
 
     package static func set(_ socket: Int32, _ level: Int32, _ option: Int32, to value: Int32) throws(Errno) {

@@ -28,7 +28,10 @@ final class BrokerSocket: Sendable {
         self.peer = peer
     }
 
-    deinit { close(descriptor) }
+    deinit {
+        Uplink.shared.forget(descriptor)
+        close(descriptor)
+    }
 
     /// This process's connected socket with these ports.
     static func find(localPort: UInt16, peerPort: UInt16) -> BrokerSocket? {
@@ -87,6 +90,8 @@ final class BrokerSocket: Sendable {
         set(Int32(IPPROTO_TCP), TCP_KEEPINTVL, to: 2)
         set(Int32(IPPROTO_TCP), TCP_KEEPCNT, to: 90)
     }
+
+    func pace() { Uplink.shared.pace(descriptor) }
 
     func prepareForLoss() { TCPTuning.prepareForLoss(descriptor) }
 

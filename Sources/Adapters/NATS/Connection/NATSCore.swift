@@ -338,6 +338,7 @@ final class NATSCore: @unchecked Sendable {
         guard let handle, !natsConnection_IsReconnecting(handle) else {
             throw NATSError(.disconnected, "publish to", subject)
         }
+        if payload.count >= Uplink.largeWrite { socket.withLock { $0 }?.pace() }
         let status = LibraryPublish.send(handle, subject, reply, payload, headers)
         guard status == NATS_OK else { throw LibraryStatus.publishError(status, subject) }
     }

@@ -1,5 +1,5 @@
 /// Sizes a link's bytes in flight, so that they fill the line but not the router's buffer. Times are in seconds.
-struct SendWindow: Sendable {
+package struct SendWindow: Sendable {
     struct Sample: Sendable {
         let at: Double
         /// All bytes that have arrived so far.
@@ -10,7 +10,7 @@ struct SendWindow: Sendable {
     }
 
     /// The wait that a link allows itself to cause.
-    static let target = 0.04
+    package static let target = 0.04
     /// What a link keeps while other traffic fills the buffer.
     static let least = 16_384.0
     private static let first = 65_536.0
