@@ -6,6 +6,7 @@ import QuloudNATS
 import QuloudReachability
 import QuloudRuntime
 import QuloudServices
+import QuloudSystem
 import QuloudTLS
 
 /// What the roles reach other nodes through. The broker, links and connection components fill it.
@@ -107,9 +108,11 @@ final class NodeNetwork: Sendable {
         by rules: Latest<(up: RateRule, down: RateRule)>, while applies: @escaping @Sendable () -> Bool
     ) -> LinkLimits {
         let time = SystemTime()
-        return LinkLimits(
+        var limits = LinkLimits(
             up: RateLimit(time) { applies() ? rules.value.up.rate(at: time.now) : nil },
             down: RateLimit(time) { applies() ? rules.value.down.rate(at: time.now) : nil })
+        limits.sentBytes = { Uplink.shared.sentBytes }
+        return limits
     }
 }
 

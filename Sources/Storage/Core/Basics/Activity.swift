@@ -38,6 +38,8 @@ package struct BackupProgress: Sendable, Equatable {
     package var movedBytes: Int64 = 0
     /// Bytes of content on as many nodes as are wanted, or as can be had: of the bytes above, those that are done with.
     package var securedBytes: Int64 = 0
+    /// An estimate of the content that has been sent and is not secured yet.
+    package var sendingBytes: Int64 = 0
     /// Bytes of the files that were counted ahead, as far as they are known.
     package var countedBytes: Int64 = 0
     /// Of those, the holes of sparse files, which are not uploaded.

@@ -50,6 +50,8 @@ package final class RateLimit: Sendable {
 package struct LinkLimits: Sendable {
     package let up: RateLimit
     package let down: RateLimit
+    /// Reads how many bytes of uploads have left this machine; nil where nothing counts them.
+    package var sentBytes: (@Sendable () -> Int)?
 
     package init(up: RateLimit, down: RateLimit) {
         self.up = up

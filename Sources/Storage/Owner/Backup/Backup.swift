@@ -94,14 +94,14 @@ package struct Backup: Sendable {
         defer { release() }
         guard !stop.isAsked else { throw BackupStopped() }
         let forecast = try await SpaceForecast(context, for: task)
-        let progress = ProgressMeter(BackupProgress(), time: context.time) { [observer] in
-            forecast.report($0, to: observer)
-        }
-        do {
-            return try await run(task, progress, until: stop, saved: release)
-        } catch {
-            if !Task.isCancelled, !(error is BackupStopped) { forecast.warn(about: progress.value, observer) }
-            throw error
+        return try await SendingProgress.showing(context.limits.sentBytes, context.time, to: observer) { shown in
+            let progress = ProgressMeter(BackupProgress(), time: context.time) { forecast.report($0, to: shown) }
+            do {
+                return try await run(task, progress, until: stop, saved: release)
+            } catch {
+                if !Task.isCancelled, !(error is BackupStopped) { forecast.warn(about: progress.value, observer) }
+                throw error
+            }
         }
     }
 

@@ -63,7 +63,7 @@ extension OperationEvent {
         case .backup(let backup):
             var report = ProgressReport(phase: .backup)
             report.items = backup.files
-            report.bytes = backup.securedBytes
+            report.bytes = backup.securedBytes + backup.sendingBytes
             report.totalBytes = backup.totalBytes
             report.isCounted = backup.isCounted
             report.replicasConfirmed = backup.replicasConfirmed
