@@ -20,9 +20,14 @@ package final class OperationTable: Sendable {
     /// The id of the operation that the current task works for.
     @TaskLocal package static var current: Int?
 
+    /// Reads the current state of that operation.
+    @TaskLocal package static var currentOperation: @Sendable () -> RunningOperation? = { nil }
+
     private let entries = Latest<[Int: Entry]>([:])
     /// Scheduled work that was paused when its schedule stopped. It is paused again when the schedule takes it up.
     private let pausedTitles = Mutex<Set<String>>([])
+    /// The titles of all paused scheduled work, which stays paused over a restart.
+    private let file: StateFile<[String]>?
     private let isClosed = Atomic(false)
     private let lastID = Atomic(0)
     private let lastHiddenID = Atomic(0)
@@ -32,9 +37,14 @@ package final class OperationTable: Sendable {
     /// Short operations get this long to finish before a component that they use stops.
     private static let grace: Duration = .seconds(1)
 
-    package init(_ time: any TimeSource, note: @escaping @Sendable (Note) -> Void = { _ in }) {
+    package init(
+        _ time: any TimeSource, in state: StateDirectory? = nil, note: @escaping @Sendable (Note) -> Void = { _ in }
+    ) {
         self.time = time
         self.note = note
+        file = state.map { StateFile(json: "paused-work.json", in: $0, remedy: "delete it; that resumes the work") }
+        let saved = file?.readOrDiscard() ?? []
+        pausedTitles.withLock { $0.formUnion(saved) }
     }
 
     /// The oldest first.
@@ -100,6 +110,9 @@ package final class OperationTable: Sendable {
     private func attempt<Value: Sendable>(
         _ id: Int, _ body: @escaping @Sendable () async throws -> Value
     ) async throws -> Value {
+        let body: @Sendable () async throws -> Value = { [entries] in
+            try await Self.$currentOperation.withValue({ entries.value[id]?.operation }) { try await body() }
+        }
         // The body waits until it can be stopped, because an earlier interruption would be lost.
         let stoppable = Promise<Void>()
         let task = Task {
@@ -136,6 +149,7 @@ package final class OperationTable: Sendable {
                 hint: "let it finish, or run `quloud operations cancel \(Wording.argument(String(id)))`")
         }
         change(id) { $0.operation.isPaused = true }
+        savePauses(after: operation)
         interrupt(id)
         try await entries.wait { $0[id]?.stop == nil || $0[id]?.operation.isPaused == false }
         return try find(id)
@@ -147,6 +161,7 @@ package final class OperationTable: Sendable {
         var operation = try find(id)
         operation.isPaused = false
         change(id) { $0.operation.isPaused = false }
+        savePauses(after: operation)
         return operation
     }
 
@@ -155,9 +170,21 @@ package final class OperationTable: Sendable {
         let operation = try find(id)
         change(id) { $0.isCancelled = true }
         interrupt(id)
+        savePauses(after: operation)
         try await entries.wait { $0[id] == nil }
         note(Note(.operationCancelled, subject: operation.subject, "cancelled the \(operation.title)"))
         return operation
+    }
+
+    /// An order holds even on a full disk, though then only until a restart.
+    private func savePauses(after ordered: RunningOperation) {
+        guard ordered.origin == .schedule else { return }
+        pausedTitles.withLock { waiting in
+            let paused = entries.value.values.filter { !$0.isCancelled }.map(\.operation)
+                .filter { $0.origin == .schedule && $0.isPaused }
+            let titles = waiting.union(paused.map(\.title)).sorted()
+            try? file?.write(titles.isEmpty ? nil : titles)
+        }
     }
 
     /// Ends all operations but the schedule's, which end with it, and refuses new ones.

@@ -91,7 +91,7 @@ import Testing
                 return try await isProved()
             }
         case .pause:
-            let pause = { owner.background.pause(until: home.time.now.advanced(by: .seconds(7200))) }
+            let pause = { try owner.background.pause(until: home.time.now.advanced(by: .seconds(7200))) }
             return Row(store: pause, patience: .seconds(7201)) { owner.background.hold == nil }
         case .custodyEntry, .unsavedSettings:
             var settings: [UInt8] = []

@@ -43,12 +43,13 @@ final class Node: Sendable {
             configuration: Latest(configuration))
         self.hold = hold
         network = NodeNetwork(environment)
-        operations = OperationTable(SystemTime(), note: logger.noting)
+        operations = OperationTable(SystemTime(), in: directory.state, note: logger.noting)
         extensions = ExtensionList { [operations, states] name throws(Failure) in
             operations.noteUse(of: name)
             try states.isRunning(name)
         }
-        background = Background(SystemTime(), onlyIf: configuration.limits.onlyIf, commands: ShellCommands())
+        background = Background(
+            SystemTime(), onlyIf: configuration.limits.onlyIf, commands: ShellCommands(), in: directory.state)
         grants = Grants(in: directory.state)
         absences = Absences(in: directory.state)
         retirement = NodeRetirement(

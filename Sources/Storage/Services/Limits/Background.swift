@@ -11,22 +11,46 @@ package final class Background: Sendable {
         var askedAt: Duration?
     }
 
+    /// Milliseconds since 1970.
+    private struct Pause: Codable, Sendable {
+        let since: Int64
+        let until: Int64
+    }
+
     private let time: any TimeSource
     private let commands: any CommandRunner
     private let pausedUntil = Latest<(end: Timestamp, uptime: Duration)?>(nil)
     private let condition: Mutex<Condition>
+    private let file: StateFile<Pause>?
 
+    package static let longest: Duration = .seconds(30 * 86_400)
     private static let askEvery: Duration = .seconds(60)
 
-    package init(_ time: any TimeSource, onlyIf: String = "", commands: any CommandRunner) {
+    /// - Parameter state: keeps a pause over a restart.
+    package init(
+        _ time: any TimeSource, onlyIf: String = "", commands: any CommandRunner, in state: StateDirectory? = nil
+    ) {
         self.time = time
         self.commands = commands
         condition = Mutex(Condition(command: onlyIf))
+        file = state.map { StateFile(json: "pause.json", in: $0, remedy: "delete it; that ends the pause") }
+        guard let saved = file?.readOrDiscard(), saved.since >= 0, saved.until > max(saved.since, time.now.milliseconds)
+        else { return }
+        // A machine that boots with a clock in the past pauses no longer than was asked for.
+        let left = min(saved.until - max(saved.since, time.now.milliseconds), Self.longest.wholeMilliseconds)
+        pausedUntil.set((Timestamp(milliseconds: saved.until), time.uptime + .milliseconds(left)))
     }
 
     /// A clock that is set back meanwhile does not make the pause longer.
-    package func pause(until end: Timestamp) { pausedUntil.set((end, time.uptime + end.since(time.now))) }
-    package func resume() { pausedUntil.set(nil) }
+    /// - Throws: if the pause, which has begun all the same, would not outlast a restart.
+    package func pause(until end: Timestamp) throws(Failure) {
+        pausedUntil.set((end, time.uptime + end.since(time.now)))
+        try file?.write(Pause(since: time.now.milliseconds, until: end.milliseconds))
+    }
+    package func resume() throws(Failure) {
+        pausedUntil.set(nil)
+        try file?.write(nil)
+    }
 
     package func require(_ onlyIf: String) {
         condition.withLock { if $0.command != onlyIf { $0 = Condition(command: onlyIf) } }

@@ -22,8 +22,8 @@ struct OperationsCommand: Command {
             cancel      end an operation. A command that waits for it exits with status 130. A scheduled
                         backup next runs at its usual time, and other scheduled work after an hour
 
-            A pause ends when the daemon stops. A restore by root runs in its own process and is not listed;
-            stop it with Ctrl-C.
+            Scheduled work stays paused over a restart; other operations end when the daemon stops. A restore
+            by root runs in its own process and is not listed; stop it with Ctrl-C.
 
             Examples:
               quloud operations

@@ -8,8 +8,6 @@ package struct PauseRequest: Operation {
     package static let name = "pause"
     package static let fabricNeed = FabricNeed.never
 
-    private static let secondsMax = 30 * 86_400.0
-
     /// For so long from now on; nil: goes on.
     package var seconds: Double?
 
@@ -23,14 +21,18 @@ package struct PauseRequest: Operation {
         }
         let owner = try node.owner()
         if let seconds {
-            let pause = Duration.seconds(min(max(seconds, 0), Self.secondsMax))
+            let pause = Duration.seconds(min(max(seconds, 0), Background.longest.inSeconds))
             let end = owner.context.time.now.advanced(by: pause)
-            owner.background.pause(until: end)
+            do throws(Failure) { try owner.background.pause(until: end) } catch {
+                emit(.note(NoteReport(isWarning: true, text: "a restart would end the pause: \(error.message)")))
+            }
             owner.logger.tell(
                 .nodePaused, "paused background work for \(DurationText.text(pause))",
                 [.until: .integer(Int(end.milliseconds))])
         } else {
-            owner.background.resume()
+            do throws(Failure) { try owner.background.resume() } catch {
+                emit(.note(NoteReport(isWarning: true, text: "a restart would bring the pause back: \(error.message)")))
+            }
             owner.logger.tell(.nodeResumed, "resumed background work")
             for operation in node.operations?.all ?? [] where operation.isPaused && operation.origin != .page {
                 let command = "quloud operations resume \(operation.id)"
