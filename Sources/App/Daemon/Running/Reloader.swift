@@ -1,6 +1,7 @@
 import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
+import QuloudNATS
 import QuloudRuntime
 import QuloudServices
 import QuloudSystem
@@ -115,6 +116,8 @@ final class Reloader: Sendable {
                 hint: "stop the node, move the folder, then start it again")
         }
         try new.directory.checkFileSystem(new.holder, withBlobs: false)
+        let (old, brokerPort) = (running, await node.network.provider.value?.broker?.listeningPort)
+        try await DataDirectory.files.run { try new.requireNewListeners(replacing: old, brokerPort: brokerPort) }
         let key = OwnerKeyFile(path: new.directory.ownerKey)
         let mayRestart = new.changedKeys(since: running).contains { key in
             key.components.contains(.links)
