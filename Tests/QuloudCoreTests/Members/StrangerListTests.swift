@@ -41,6 +41,24 @@ import Testing
         #expect(door.list.logins(members: []).map(\.pass) == [Self.pass(2)], "the lost machine is locked out")
     }
 
+    @Test(arguments: [1, 2] as [UInt64]) func aPardonOfEitherIDAdmitsOnceThroughAClosedDoor(id: UInt64) throws {
+        var door = Door()
+        try door.join(1, seat: 2)
+        door.list.remove(.numbered(1), isExpelled: true)
+        door.policy.isOpen = false
+        door.list.pardon(NodeID.numbered(id).value)
+        var recovered = StrangerList()
+        _ = recovered.resume(expelling: door.list.expelled, pardoning: door.list.pardoned)
+        for list in [door.list, recovered] {
+            door.list = list
+            #expect(throws: StrangerRefusal.closed) { try door.join(3) }
+            #expect(try door.join(1, seat: 2, bits: nil))
+            #expect(door.list.expelled.isEmpty && door.list.pardoned.isEmpty)
+            door.list.remove(.numbered(1), isExpelled: true)
+            #expect(throws: StrangerRefusal.expelled) { try door.join(1, seat: 2) }
+        }
+    }
+
     @Test func oneSeatCannotReloadTheBrokerWithoutEnd() throws {
         var door = Door()
         for node: UInt64 in 1...7 { try door.join(node, seat: 1) }

@@ -41,7 +41,10 @@ struct RecoveryUpkeep: Sendable {
         }
         await proposeFiles()
         // Those of an earlier release, or from a time when the owner role was not running.
-        do { try await owner.propose(expelled: try directory.state.strangers.read()?.expelled ?? []) } catch {
+        do {
+            let list = try directory.state.strangers.read()
+            try await owner.propose(expelled: list?.expelled ?? [], pardoned: list?.pardoned ?? [])
+        } catch {
             logger.tellFailure(of: "saving the expelled strangers", error)
         }
     }

@@ -18,6 +18,7 @@ extension NodeSetup {
         let isComplete: Bool
         let grants: [NodeID: UInt64]
         let expelledStrangers: Set<Bytes32>
+        let pardonedStrangers: Set<Bytes32>
         let newestSnapshot: UInt64
         let network: NetworkEstate
         let files: FoundFiles
@@ -31,6 +32,7 @@ extension NodeSetup {
             isComplete = try await catalog.custody().missing.isEmpty
             grants = try await catalog.grantedBytes()
             expelledStrangers = try await catalog.expelledStrangers()
+            pardonedStrangers = try await catalog.expelledStrangers(pardoned: true)
             newestSnapshot = try await catalog.allSnapshots().map(\.number).max() ?? 0
             network = try await NetworkEstate(catalog)
             history = Set(try await catalog.history())
@@ -89,7 +91,7 @@ extension NodeSetup {
         if !isMarked, estate.settings != nil || estate.isComplete {
             try checkPseudonym(saved?.values.contains { $0.key.path == "strangers.pseudonymous" })
         }
-        try await expelAgain(estate.expelledStrangers)
+        try await expelAgain(estate)
         var wider = configuration
         wider.strangers.store = saved?.storesWithStrangers == true
         guard wider.storesBesideFriends, !configuration.strangers.store else { return (report, estate) }
@@ -99,15 +101,15 @@ extension NodeSetup {
                     isWarning: false, isNews: true, text: "the lost machine also stored with strangers; asking them too"
                 )))
         let (widerReport, widerEstate) = try await rebuild(request, with: wider, logger: logger, emit: emit)
-        try await expelAgain(widerEstate.expelledStrangers)
+        try await expelAgain(widerEstate)
         return (widerReport, widerEstate)
     }
 
     /// Strangers may have joined before the catalog was there to say who had been expelled.
-    private func expelAgain(_ expelled: Set<Bytes32>) async throws {
+    private func expelAgain(_ estate: Estate) async throws {
         let known = try directory.state.strangers.read() ?? StrangerList()
         var list = known
-        let holders = list.resume(expelling: expelled)
+        let holders = list.resume(expelling: estate.expelledStrangers, pardoning: estate.pardonedStrangers)
         guard list != known else { return }
         let retirement = NodeRetirement(owner: { nil }, grants: Grants(), absences: nil, in: directory.state)
         for holder in holders { try await retirement.retire(RetiredNode(holder, name: "stranger")) }

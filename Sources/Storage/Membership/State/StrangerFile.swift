@@ -34,6 +34,7 @@ private struct StoredStrangers: Codable {
     let expelled: [String]
     // Format 4 has none of the following.
     let formerIDs: [String: [String]]?
+    let pardoned: [String]?
     /// When strangers joined, and when each node changed its seat, login or alias.
     let joinsAt: [Int64]?
     let changesAt: [String: [Int64]]?
@@ -48,6 +49,7 @@ private struct StoredStrangers: Codable {
             Alias(of: $0.key.description, node: $0.value.node.description, login: $0.value.login.hex)
         }
         expelled = list.expelled.map(\.hex).sorted()
+        pardoned = list.pardoned.isEmpty ? nil : list.pardoned.map(\.hex).sorted()
         formerIDs = Dictionary(
             uniqueKeysWithValues: list.formerIDs.map { ($0.key.description, $0.value.sorted().map(\.description)) })
         joinsAt = list.changes[nil]?.map(\.milliseconds)
@@ -80,6 +82,6 @@ private struct StoredStrangers: Codable {
         }
         return StrangerList(
             strangers: seated, aliases: passes, expelled: Set(try expelled.map(key)), formerIDs: former,
-            changes: changes)
+            changes: changes, pardoned: Set(try (pardoned ?? []).map(key)))
     }
 }

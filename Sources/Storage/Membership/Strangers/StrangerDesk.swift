@@ -57,6 +57,8 @@ package actor StrangerDesk {
         try await reload()
     }
 
+    package func pardon(_ id: Bytes32) throws { try change { $0.pardon(id) } }
+
     /// - Parameter sender: nil for a visitor.
     package func answer(_ bytes: [UInt8], from sender: NodeID?) async throws -> [UInt8] {
         if bytes == Farewell.encoded, let sender {

@@ -13,11 +13,13 @@ extension OwnerService {
     }
 
     /// The same for the seats and node ids of expelled strangers.
-    package func propose(expelled: Set<Bytes32>) async throws {
-        guard !expelled.isEmpty else { return }
-        let unknown = expelled.subtracting(try await context.catalog.expelledStrangers())
-        try await propose(
-            unknown.map(\.hex).sorted().map { .extended(name: ExtensionRecord.expelled + $0, content: []) })
+    package func propose(expelled: Set<Bytes32>, pardoned: Set<Bytes32> = []) async throws {
+        for (ids, isPardon) in [(expelled, false), (pardoned, true)] where !ids.isEmpty {
+            let unknown = ids.subtracting(try await context.catalog.expelledStrangers(pardoned: isPardon))
+            let content = isPardon ? ExtensionRecord.pardon : []
+            try await propose(
+                unknown.map(\.hex).sorted().map { .extended(name: ExtensionRecord.expelled + $0, content: content) })
+        }
     }
 
     /// What a recovery would get wrong now. Empty before the first backup, when there is nothing to recover.

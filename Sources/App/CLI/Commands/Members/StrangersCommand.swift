@@ -12,6 +12,7 @@ struct StrangersCommand: Command {
         case offer(isNow: Bool)
         case store(Bool)
         case expel(String)
+        case readmit(String)
     }
 
     var action = Action.show
@@ -36,6 +37,7 @@ struct StrangersCommand: Command {
                    quloud strangers close
                    quloud strangers off [--force]
                    quloud strangers expel ID [--force]
+                   quloud strangers readmit ID
                    quloud strangers offer SIZE [--each SIZE] [--folder DIR] [--now]
                    quloud strangers store on|off [--force]
 
@@ -47,7 +49,8 @@ struct StrangersCommand: Command {
                         restarts the broker
             close       on the broker host: accept nobody new. Those who have joined stay, and can recover
             off         on the broker host: lock all strangers out. Their data stays
-            expel       on the broker host: lock one stranger out for good
+            expel       on the broker host: lock one stranger out
+            readmit     on the broker host: undo that. The stranger returns even if the network is closed
             offer       give all strangers together this much space. With 0, they get 14 days to move their
                         data, and it is then deleted
             store       on a member: whether replicas for which there are too few members go to strangers.
@@ -73,7 +76,7 @@ struct StrangersCommand: Command {
         let word = try arguments.nextIfAny("ACTION") ?? "list"
         let allowed = [
             "list": [], "open": ["max", "rate", "rate-each", "new-link"], "close": [], "off": ["force"],
-            "expel": ["force"],
+            "expel": ["force"], "readmit": [],
             "offer": ["each", "folder", "now"], "store": ["force"],
         ]
         guard let options = allowed[word] else { throw arguments.unknown(action: word) }
@@ -85,6 +88,7 @@ struct StrangersCommand: Command {
         case "close": command.action = .door(.closed, replacesLink: false)
         case "off": command.action = .door(.off, replacesLink: false)
         case "expel": command.action = .expel(try arguments.next("ID"))
+        case "readmit": command.action = .readmit(try arguments.next("ID"))
         case "offer":
             command.action = .offer(isNow: arguments.flag("now"))
             command.values["capacity"] = try arguments.phrase("SIZE")
@@ -131,6 +135,10 @@ struct StrangersCommand: Command {
             _ = try await session.perform(ExpelStrangerRequest(id, isForced: isForced))
             session.output.note(
                 "expelled \(id); what it has stored stays until its leases have expired and the space is needed")
+            return [:]
+        case .readmit(let id):
+            _ = try await session.perform(ReadmitStrangerRequest(id))
+            session.output.note("readmitted \(id); its node returns by itself, or at once after `quloud reload` there")
             return [:]
         case .door(let door, let replacesLink):
             if door != .off || !isForced { try await check(door, settings, session) }

@@ -70,7 +70,7 @@ extension CustodyEntryReport {
         case .extended where about.hasPrefix(ExtensionRecord.repairToken):
             "repair token \(shortID(String(about.dropFirst(ExtensionRecord.repairToken.count)))) was given or revoked"
         case .extended where about.hasPrefix(ExtensionRecord.expelled):
-            "the stranger with the id or seat \(shortID(String(about.dropFirst(ExtensionRecord.expelled.count)))) was expelled"
+            "the stranger with the id or seat \(shortID(String(about.dropFirst(ExtensionRecord.expelled.count)))) was expelled or readmitted"
         case .extended where about == ExtensionRecord.network:
             "this machine's role in its network was saved for recovery"
         case .extended where about == ExtensionRecord.sources:

@@ -39,6 +39,8 @@ package struct StrangerList: Sendable, Equatable {
     package private(set) var aliases: [NodeID: StrangerPass]
     /// Seats and node ids.
     package private(set) var expelled: Set<Bytes32>
+    /// Seats and node ids whose expulsion the host has undone. Each admits one join, which lifts the other half.
+    package private(set) var pardoned: Set<Bytes32> = []
 
     /// The ids under which a stranger or member has stored before. Their data still counts against its quotas.
     package private(set) var formerIDs: [NodeID: Set<NodeID>]
@@ -52,8 +54,9 @@ package struct StrangerList: Sendable, Equatable {
 
     package init(
         strangers: [Stranger] = [], aliases: [NodeID: StrangerPass] = [:], expelled: Set<Bytes32> = [],
-        formerIDs: [NodeID: Set<NodeID>] = [:], changes: [NodeID?: [Timestamp]] = [:]
+        formerIDs: [NodeID: Set<NodeID>] = [:], changes: [NodeID?: [Timestamp]] = [:], pardoned: Set<Bytes32> = []
     ) {
+        self.pardoned = pardoned
         self.strangers = strangers
         self.aliases = aliases
         self.expelled = expelled
@@ -68,17 +71,20 @@ package struct StrangerList: Sendable, Equatable {
         _ pass: StrangerPass, seat secret: Bytes32, workBits: Int?, by policy: DoorPolicy, at now: Timestamp
     ) throws(StrangerRefusal) -> Bool {
         let seat = SHA256.hash(secret.bytes)
+        let isPardoned = usePardon(for: [seat, pass.node.value])
         guard expelled.isDisjoint(with: [seat, pass.node.value]) else { throw .expelled }
         let known = strangers.first { $0.seat == seat } ?? strangers.first { $0.pass.node == pass.node }
         if let known, ids(of: known.pass.node).union(ids(of: pass.node)).count <= Self.idsMax {
             try replace(known, with: pass, at: now)
             return true
         }
-        guard policy.isOpen else { throw .closed }
-        guard known != nil || strangers.count < policy.strangersMax else { throw .full }
-        guard recent(of: nil, at: now).count < policy.joinsPerHour else { throw .busy }
-        guard let workBits, workBits >= policy.workBits else { return false }
-        changes[nil] = recent(of: nil, at: now) + [now]
+        if !isPardoned {
+            guard policy.isOpen else { throw .closed }
+            guard known != nil || strangers.count < policy.strangersMax else { throw .full }
+            guard recent(of: nil, at: now).count < policy.joinsPerHour else { throw .busy }
+            guard let workBits, workBits >= policy.workBits else { return false }
+            changes[nil] = recent(of: nil, at: now) + [now]
+        }
         for node in [known?.pass.node, pass.node].compactMap(\.self) { remove(node, isExpelled: false) }
         strangers.append(Stranger(seat: seat, pass: pass, joined: now, seen: now))
         return true
@@ -116,14 +122,34 @@ package struct StrangerList: Sendable, Equatable {
         aliases[node] = nil
         changes[node] = nil
         formerIDs[node] = nil
-        if isExpelled { expelled.formUnion([stranger.seat, node.value]) }
+        guard isExpelled else { return }
+        expelled.formUnion([stranger.seat, node.value])
+        pardoned.subtract(expelled)
+    }
+
+    /// Lets an expelled stranger join again, even if the door is closed or the network is full.
+    /// - Parameter id: its node id or its seat. The list does not know which belong together.
+    package mutating func pardon(_ id: Bytes32) {
+        if expelled.remove(id) != nil { pardoned.insert(id) }
+    }
+
+    private mutating func usePardon(for ids: Set<Bytes32>) -> Bool {
+        guard !pardoned.isDisjoint(with: ids) else { return false }
+        pardoned.subtract(ids)
+        expelled.subtract(ids)
+        return true
     }
 
     /// Ends a recovery of the host: those whom the lost one had expelled go again, and the others' return uses up no
     /// joins.
     /// - Parameter earlier: seats and node ids.
     /// - Returns: the aliases of those who went.
-    package mutating func resume(expelling earlier: Set<Bytes32>) -> [NodeID] {
+    package mutating func resume(expelling earlier: Set<Bytes32>, pardoning: Set<Bytes32> = []) -> [NodeID] {
+        var earlier = earlier
+        pardoned.formUnion(pardoning)
+        for ids in strangers.map({ Set([$0.seat, $0.pass.node.value]) }) where usePardon(for: ids) {
+            earlier.subtract(ids)
+        }
         let returned = strangers.filter { !earlier.isDisjoint(with: [$0.seat, $0.pass.node.value]) }.map(\.pass.node)
         let holders = returned.compactMap { aliases[$0]?.node }
         for node in returned { remove(node, isExpelled: true) }

@@ -161,7 +161,9 @@ package enum StrangerRefusal: UInt8, ExplainedError, CaseIterable {
         case .expelled:
             Failure(
                 .failed, "the host has expelled this node from its network",
-                hint: "back up elsewhere; a node that is still in this network first needs `quloud leave --force`")
+                hint:
+                    "ask the host to readmit it, or back up elsewhere; a node that is still in this network first needs `quloud leave --force`"
+            )
         }
     }
 }

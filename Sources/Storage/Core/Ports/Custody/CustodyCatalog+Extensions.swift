@@ -6,8 +6,9 @@ package enum ExtensionRecord {
     package static let worker = "jobs/worker/"
     /// Followed by a repair token's id.
     package static let repairToken = "repair/token/"
-    /// Followed by a stranger's node id, or by the hash of its seat.
+    /// Followed by a stranger's node id, or by the hash of its seat. Its content is empty, or `pardon`.
     package static let expelled = "strangers/expelled/"
+    package static let pardon: [UInt8] = [1]
     /// The whole name. Its content is a `NetworkRole`.
     package static let network = "network/role"
     /// The whole name. Its content lists the stores and members that have the backups.

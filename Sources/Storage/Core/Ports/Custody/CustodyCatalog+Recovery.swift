@@ -21,8 +21,11 @@ extension CustodyCatalog {
     }
 
     /// The seats and node ids that were expelled from this node's open network. Proposals count.
-    package func expelledStrangers() async throws -> Set<Bytes32> {
-        Set(try await extensionRecords(ExtensionRecord.expelled).keys.compactMap { Bytes32(hex: $0) })
+    /// - Parameter pardoned: those whose expulsion was undone, instead.
+    package func expelledStrangers(pardoned: Bool = false) async throws -> Set<Bytes32> {
+        let records = try await extensionRecords(ExtensionRecord.expelled)
+        return Set(
+            records.filter { ($1.content == ExtensionRecord.pardon) == pardoned }.keys.compactMap { Bytes32(hex: $0) })
     }
 
     /// The bytes that members with a quota of their own may store on this node.

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudCrypto
 import QuloudMembership
 import QuloudOwner
 
@@ -68,6 +69,41 @@ package struct ExpelStrangerRequest: Operation {
             _ = try await owner.giveUp(holder.intersection(owner.holdingStrangers()))
             do { try await owner.saveForRecovery() } catch {
                 let text = "a recovery would not know of this expulsion yet: \(Failure(explaining: error).message)"
+                emit(.note(NoteReport(isWarning: true, text: text)))
+            }
+        }
+        let text = "to undo this, run `quloud strangers readmit \(found[0].description.prefix(12))`"
+        emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+        return try await StrangersRequest().run(in: node, emit: emit)
+    }
+}
+
+/// `quloud strangers readmit`.
+package struct ReadmitStrangerRequest: Operation {
+    package static let name = "readmit-stranger"
+    package static let fabricNeed = FabricNeed.never
+
+    /// The beginning of its node id or seat.
+    package var stranger: String
+
+    package init(_ stranger: String) { self.stranger = stranger }
+
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StrangerStatus {
+        _ = try node.requiredHub()
+        guard let desk = try node.roles.strangerDesk() else { throw StrangerRefusal.notOpen }
+        let list = await desk.list
+        let prefix = stranger.lowercased().trimmingPrefix(Strangers.namePrefix)
+        let found = list.expelled.union(list.pardoned).filter { $0.hex.hasPrefix(prefix) }
+        guard prefix.count >= 4, found.count == 1, let id = found.first else {
+            throw Failure(
+                .notFound, "\(stranger) is not the id of one expelled stranger",
+                hint: "`quloud status` on its machine shows its id, and `quloud custody` here lists the expulsions")
+        }
+        try await desk.pardon(id)
+        if let owner = try? node.owner() {
+            try await owner.propose(expelled: [], pardoned: [id])
+            do { try await owner.saveForRecovery() } catch {
+                let text = "a recovery would still expel it: \(Failure(explaining: error).message)"
                 emit(.note(NoteReport(isWarning: true, text: text)))
             }
         }
