@@ -54,6 +54,33 @@ extension SystemTests {
             }
         }
 
+        @Test func aRepairMovesReplicasToANewMemberAndReleasesThemAfterItsProof() async throws {
+            try await withUnlabelled(holders: 3) { world, holders in
+                let (ids, friends) = (holders.map(\.id), Latest([holders[0].id]))
+                let strangers = Strangers(time: world.time, isMember: { friends.value.contains($0) }, askHost: { ids })
+                try await strangers.refresh(ifOlderThan: .zero)
+                let owner = try world.owner { ($0.quorum, $0.strangers) = (3, strangers) }
+                owner.tree.write("/home/file", testBytes(10_000))
+                try await owner.backup()
+                #expect(try await owner.heal().replicasPlaced == 0)
+                #expect(try await StrangerCopies(owner.context)?.mayMove() == false)
+
+                let new = try await world.join(4)
+                friends.set([ids[0], new.id])
+                _ = try await owner.lookAround(after: .seconds(2 * 86_400))
+                #expect(try await StrangerCopies(owner.context)?.mayMove() == true)
+                #expect(try await owner.heal().replicasPlaced > 0)
+                #expect(try await owner.replicaMap().values.allSatisfy { $0.count == 4 })
+
+                _ = try await owner.audit()
+                #expect(try await owner.heal().moved > 0)
+                #expect(
+                    try await owner.replicaMap().values.allSatisfy { $0.count == 3 && $0.isSuperset(of: friends.value) }
+                )
+                #expect(try await StrangerCopies(owner.context)?.mayMove() == false)
+            }
+        }
+
         @Test(arguments: [0, 1]) func strangersHaveNoVoteOnTheTime(friends: Int) async throws {
             try await withUnlabelled(holders: 3) { world, holders in
                 let ids = holders.map(\.id)

@@ -50,6 +50,7 @@ package struct Heal: Sendable {
         if context.settings.owedByPeers > 0 {
             result = try await replaceAndMove()
             result.replicasPlaced += try await copyOffSite()
+            try await relieveStrangers(&result)
         } else {
             result.unrecoverable = try await chunksWithoutCopy()
         }
@@ -104,6 +105,19 @@ package struct Heal: Sendable {
         var placed = 0
         for node in holding.sorted() { placed += try await pass(.offSite(node), besides: site).replicasPlaced }
         return placed
+    }
+
+    /// A stranger's replica is released only once its replacement has passed an audit, so in a later repair.
+    private func relieveStrangers(_ result: inout HealResult) async throws {
+        guard let strangers = try await StrangerCopies(context) else { return }
+        let members = strangers.successors(among: try await Discovery(context).takers())
+        for node in strangers.holders.sorted() where !members.isEmpty {
+            let moved = try await pass(.stranger(node, to: members), besides: strangers.holders)
+            result.replicasPlaced += moved.replicasPlaced
+        }
+        let (gone, left) = try await LeavingCopies(context, [:]).letGo(of: strangers)
+        result.moved += gone
+        result.unmoved += left
     }
 
     private func replaceAndMove() async throws -> HealResult {

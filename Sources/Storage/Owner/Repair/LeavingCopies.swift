@@ -49,6 +49,26 @@ struct LeavingCopies: Sendable {
         return (gone, left)
     }
 
+    /// The same for strangers' replicas that others have made unnecessary.
+    func letGo(of strangers: StrangerCopies) async throws -> (gone: Int, left: Int) {
+        var (gone, left) = (0, 0)
+        let silent = Set(try await context.catalog.silences().keys)
+        for node in strangers.holders.sorted() {
+            var pages = context.catalog.replicaPages(on: node, of: Self.pageSize)
+            while let page = try await pages.next() {
+                try Task.checkCancellation()
+                let chunks = try await context.catalog.chunks(page.map(\.chunk))
+                let surplus = try await strangers.surplus(among: page, chunks)
+                let free = try await replaced(surplus, chunks, besides: silent)
+                if !free.isEmpty { try await context.catalog.letGo(free) }
+                gone += free.count
+                left += surplus.count - free.count
+            }
+        }
+        if gone > 0 { _ = try await ReleaseChunks(context).run(at: strangers.holders) }
+        return (gone, left)
+    }
+
     /// Those that enough others have proved; what others have not proved lately is asked for at once.
     private func replaced(
         _ copies: [Replica], _ chunks: [ChunkID: CatalogChunk], besides silent: Set<NodeID>

@@ -10,6 +10,8 @@ struct RepairPass: Sendable {
         case leaving(NodeID, bytes: Int64)
         /// What a node at this site has, as far as holders elsewhere can take it.
         case offSite(NodeID)
+        /// What a stranger has, as far as these members can take it.
+        case stranger(NodeID, to: Set<NodeID>)
 
         var bytes: Int64 { if case .leaving(_, let bytes) = self { bytes } else { .max } }
         var isLast: Bool { if case .belowQuorum(true) = self { true } else { false } }
@@ -18,7 +20,7 @@ struct RepairPass: Sendable {
         func page(after position: ChunkID?, of catalog: any OwnerCatalog) async throws(CatalogError) -> [CatalogChunk] {
             switch self {
             case .belowQuorum: return try await catalog.chunksBelowQuorum(after: position, limit: RepairPass.pageSize)
-            case .leaving(let node, _), .offSite(let node):
+            case .leaving(let node, _), .offSite(let node), .stranger(let node, _):
                 let copies = try await catalog.replicas(
                     after: position.map { ($0, node) }, on: node, limit: RepairPass.pageSize)
                 let chunks = try await catalog.chunks(copies.map(\.chunk))
@@ -119,6 +121,10 @@ struct RepairPass: Sendable {
         var excluded = Self.excluded(known, wanted: need.isLast ? .max : wanted, holders: holders).union(family.nodes)
         if case .offSite = need {
             excluded.formUnion(leaving)
+            wanted = min(wanted, holders.subtracting(excluded).count)
+        }
+        if case .stranger(_, let members) = need {
+            excluded.formUnion(holders.subtracting(members))
             wanted = min(wanted, holders.subtracting(excluded).count)
         }
         return Lack(pieces: missing, wanted: wanted, excluded: excluded, group: family.group)

@@ -87,8 +87,9 @@ extension OwnerService {
         return roll
     }
 
-    /// Whether holders that are leaving have something of this owner's yet.
+    /// Whether holders that are leaving have something of this owner's yet, or strangers something that members can take.
     func hasCopiesToMove() async throws -> Bool {
+        if !context.isQuietTime, try await StrangerCopies(context)?.mayMove() == true { return true }
         let leaving = Set(context.destinations.table.leaving.keys)
         guard !leaving.isEmpty else { return false }
         let holding = try await Set(context.catalog.nextAudits().keys).union(context.catalog.pendingReleases().keys)

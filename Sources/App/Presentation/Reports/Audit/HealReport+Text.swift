@@ -15,7 +15,7 @@ extension HealReport {
             moved + unmoved == 0
             ? nil
             : "moved \(HumanText.number(moved)) of \(HumanText.count(moved + unmoved, "replica")) "
-                + "off holders that are leaving"
+                + "off holders that are leaving, or from strangers to members"
                 + (unmoved > 0 ? "; the rest will follow once their replacements are verified" : "")
         let away = offlineHolders.flatMap {
             $0.isEmpty
