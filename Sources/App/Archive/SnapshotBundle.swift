@@ -18,9 +18,11 @@ package struct SnapshotBundle: Sendable {
 
     package var caveats: [SnapshotCaveats] { parts.map(\.dump.caveats) }
 
-    /// Fetches the first bytes of the first part that has any.
-    package func requireStart() async throws {
-        try await parts.first { $0.dump.isArchive || $0.dump.top.size > 0 }?.dump.requireStart()
+    /// As `SnapshotDump.requireContent`, with the first bytes of the first part that has any.
+    package func requireContent(through runner: any OperationRunner) async throws {
+        let dumps = parts.map(\.dump).filter { $0.isArchive || $0.top.size > 0 }
+        try await dumps.first?.requireContent(through: runner)
+        for dump in dumps.dropFirst() { try await dump.requireKnownContent(through: runner) }
     }
 
     package func write(as format: ArchiveFormat, _ take: SnapshotDump.Take) async throws {

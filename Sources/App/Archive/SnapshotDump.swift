@@ -28,7 +28,7 @@ package struct SnapshotDump: Sendable {
         self.init(found, of: node)
     }
 
-    init(_ found: LookReport, of node: any OperationRunner) {
+    package init(_ found: LookReport, of node: any OperationRunner) {
         (self.node, snapshot, top) = (node, found.snapshot, found.entry)
         var caveats = found.caveats ?? SnapshotCaveats()
         // A file that is there is whole, whatever else its folder lacks.
@@ -38,8 +38,22 @@ package struct SnapshotDump: Sendable {
 
     package var isArchive: Bool { top.kind == .directory }
 
-    /// Fetches the first bytes, so that a missing disk shows before a response has begun.
-    package func requireStart() async throws { _ = try await page(from: nil) }
+    /// Throws if the content is known to be lost or out of reach, or if its first bytes cannot be fetched. Once a
+    /// response has begun, a failure can only cut it short.
+    /// - Parameter runner: asks instead of the node that the content is read from.
+    package func requireContent(_ range: Range<Int64>? = nil, through runner: any OperationRunner) async throws {
+        try await requireKnownContent(range, through: runner)
+        if isArchive {
+            _ = try await runner.perform(ContentsRequest(snapshot: snapshot, path: top.path, from: nil)) { _ in }
+        } else {
+            let first = ReadRequest(snapshot: snapshot, path: top.path, offset: range?.lowerBound ?? 0, count: 1)
+            _ = try await runner.perform(first) { _ in }
+        }
+    }
+
+    func requireKnownContent(_ range: Range<Int64>? = nil, through runner: any OperationRunner) async throws {
+        _ = try await runner.perform(ContentCheckRequest(snapshot: snapshot, path: top.path, range: range)) { _ in }
+    }
 
     /// - Returns: how many entries were left out, which the format cannot represent.
     @discardableResult

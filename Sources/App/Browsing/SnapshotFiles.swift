@@ -27,19 +27,25 @@ package final class SnapshotFiles: MountedTree {
         var readAt: ContinuousClock.Instant?
         /// Snapshots whose hard links could not be counted.
         var uncounted: Set<String> = []
+        /// Snapshots whose caveats have been looked up.
+        var opened: Set<String> = []
     }
 
     private let node: any OperationRunner
     /// Told when the node could not answer.
     private let complain: @Sendable (Failure) -> Void
+    private let warn: Emit
     private let state = Mutex(State())
 
     private static let keptMax = 20_000
     private static let slash = UInt8(ascii: "/")
 
-    package init(_ node: any OperationRunner, complain: @escaping @Sendable (Failure) -> Void) {
+    package init(
+        _ node: any OperationRunner, warn: @escaping Emit = { _ in }, complain: @escaping @Sendable (Failure) -> Void
+    ) {
         self.node = node
         self.complain = complain
+        self.warn = warn
     }
 
     package func entry(at path: [UInt8]) async throws(Errno) -> MountedEntry {
@@ -129,6 +135,7 @@ package final class SnapshotFiles: MountedTree {
         _ scope: EntryStatusRequest.Scope, at path: RawText, in snapshot: SnapshotReport
     ) async throws(Errno) -> [EntryStatus] {
         let block = try await ask(EntryStatusRequest(snapshot: snapshot.id, path: path, scope: scope))
+        await warnOnce(about: snapshot)
         let page: [EntryStatus]
         do { page = try EntryStatus.decode(block.bytes) } catch { throw explained(error) }
         let isUncounted = state.withLock { state in
@@ -148,6 +155,15 @@ package final class SnapshotFiles: MountedTree {
                     hint: "\(Wording.connectAll), then run `quloud audit`"))
         }
         return page
+    }
+
+    /// A file system has no way to say that a snapshot is faulty, so the command does when it is first entered.
+    private func warnOnce(about snapshot: SnapshotReport) async {
+        guard state.withLock({ $0.opened.insert(snapshot.id).inserted }) else { return }
+        let found = try? await node.perform(LookRequest(snapshot: snapshot.id, path: "/")) { _ in }
+        for line in [found?.caveats].compactMap(\.self).lines {
+            warn(.note(NoteReport(isWarning: true, subject: "snapshot \(snapshot.id.prefix(12))", text: line)))
+        }
     }
 
     private func ask<Wanted: Operation>(_ operation: Wanted) async throws(Errno) -> Wanted.Report {

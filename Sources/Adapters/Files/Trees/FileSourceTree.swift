@@ -20,7 +20,7 @@ package final class FileSourceTree: SourceTree {
         do {
             return try await calls.run { call in try RealPath.resolve(path) { try call.touch($0) } }
         } catch {
-            throw error.kind == .vanished ? TreeError(.vanished, "no such file or folder") : error
+            throw error.kind == .vanished ? TreeError.noSuchPath : error
         }
     }
 

@@ -47,7 +47,7 @@ export function restore(items) {
 export async function share(items) {
   const [selection, ...others] = bySnapshot(items);
   if (others.length) throw new Error("a share holds files of one snapshot, but these come from several");
-  /** @type {Outcome<{ words?: string[], sealed?: string, cardWords?: string[] }>} */
+  /** @type {Outcome<{ words?: string[], sealed?: string, cardWords?: string[], warnings?: string[] }>} */
   const { report } = await ask(`Share ${nameOf(items)}`, [
     input("For whom?", "recipient", {}, "Only for your own list of shares."),
     textArea("Their contact card (optional)", "card", "", { rows: 2 }, "With a card, nobody else can use the code. They find theirs under Sharing."),
@@ -56,6 +56,7 @@ export async function share(items) {
     act("shares/create", { ...selection, recipient: answers.text("recipient"), card: answers.text("card") || undefined, reseal: answers.has("reseal") }));
   askFor("sharing");
   await show("The share is ready", copyable(report.sealed ?? report.words?.join(" ") ?? ""),
+    ...(report.warnings ?? []).map((warning) => notice("attention", prose(warning))),
     notice("attention", report.sealed ? `Compare the card's words by phone: ${report.cardWords?.join(" ")}.` : "Anyone in your network who has these words can read the files."),
     quiet("The code is shown only once. The recipient opens it under Sharing, where you can also end the share."));
 }

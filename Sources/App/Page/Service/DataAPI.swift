@@ -189,12 +189,12 @@ struct DataAPI: Sendable {
     }
 
     private func file(_ path: RawText, in snapshot: String) async throws -> HTTPResponse {
-        // Once the response has begun, a failure can only cut it short.
-        _ = try await perform(ReadRequest(snapshot: snapshot, path: path, offset: 0, count: 1))
-        let dump = try await SnapshotDump(LookRequest(snapshot: snapshot, path: path), of: node)
+        let dump = SnapshotDump(try await perform(LookRequest(snapshot: snapshot, path: path)), of: node)
+        try await dump.requireContent(through: limited)
         return HTTPResponse(
             "application/octet-stream",
             .stream(size: dump.top.size) { stream in _ = try await dump.write { try await stream.write($0) } },
-            headers: ["Content-Disposition": "attachment", "Quloud-Snapshot": snapshot])
+            headers: ["Content-Disposition": "attachment", "Quloud-Snapshot": snapshot]
+        ).warning(of: [dump.caveats])
     }
 }

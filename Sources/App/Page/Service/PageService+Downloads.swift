@@ -6,12 +6,12 @@ import QuloudServices
 extension PageService {
     /// What is wrong with the snapshot. Throws if the download could not begin, which a browser would not explain.
     func warnings(about download: Download) async throws -> [String] {
-        let bundle = try await SnapshotBundle(download.entries, of: OutageLimit(node: node, time: time))
-        try await bundle.requireStart()
-        let lines = bundle.caveats.flatMap(\.notes).map { $0.subject.isEmpty ? $0.text : "\($0.subject): \($0.text)" }
-        var seen = Set<String>()
-        return lines.filter { seen.insert($0).inserted }
+        let bundle = try await SnapshotBundle(download.entries, of: limited)
+        try await bundle.requireContent(through: limited)
+        return bundle.caveats.lines
     }
+
+    private var limited: OutageLimit { OutageLimit(node: node, time: time) }
 
     /// A failure can only cut a response short, so the web UI's list of activities gets the reason.
     private func body(
@@ -36,25 +36,28 @@ extension PageService {
         let type = format == .zip ? "application/zip" : "application/x-tar"
         guard wanted.entries.count == 1, [.file, .directory].contains(kind) else {
             let bundle = try await SnapshotBundle(wanted.entries, of: node)
+            try await bundle.requireContent(through: limited)
             return HTTPResponse(
                 type,
                 body(size: nil) { try await bundle.write(as: format, $0) },
-                headers: ["Content-Disposition": "attachment; filename=restored.\(format)"])
+                headers: ["Content-Disposition": "attachment; filename=restored.\(format)"]
+            ).warning(of: bundle.caveats)
         }
         let dump = try await SnapshotDump(first, of: node)
+        if dump.isArchive { try await dump.requireContent(through: limited) }
         var response =
             dump.isArchive
             ? HTTPResponse(
                 type, body(size: nil) { try await dump.write(as: format, $0) })
-            : file(dump, for: request)
+            : try await file(dump, for: request)
         let last = dump.top.path.bytes.split(separator: UInt8(ascii: "/")).last ?? Array("snapshot".utf8)[...]
         // Browsers ignore a name that is not UTF-8.
         let name = String(decoding: last, as: UTF8.self) + (dump.isArchive ? ".\(format)" : "")
         response.headers["Content-Disposition"] = "attachment; filename*=UTF-8''\(PercentText.text(name.utf8))"
-        return response
+        return response.warning(of: [dump.caveats])
     }
 
-    private func file(_ dump: SnapshotDump, for request: HTTPRequest) -> HTTPResponse {
+    private func file(_ dump: SnapshotDump, for request: HTTPRequest) async throws -> HTTPResponse {
         // A link to "latest" may lead to another snapshot by now.
         let (size, tag) = (dump.top.size, "\"\(dump.snapshot)\"")
         let isSame = request.headers["if-range"].map { $0 == tag } ?? true
@@ -63,11 +66,12 @@ extension PageService {
             body(size: size) { try await dump.write($0) },
             headers: ["Accept-Ranges": "bytes", "ETag": tag])
         switch ByteRange(isSame ? request.headers["range"] : nil, size: size) {
-        case .whole: break
+        case .whole: try await dump.requireContent(through: limited)
         case .unsatisfiable:
             (response.status, response.body) = (416, .bytes([]))
             response.headers["Content-Range"] = "bytes */\(size)"
         case .part(let range):
+            try await dump.requireContent(range, through: limited)
             response.status = 206
             response.headers["Content-Range"] = "bytes \(range.lowerBound)-\(range.upperBound - 1)/\(size)"
             response.body = body(size: Int64(range.count)) { try await dump.write(range, of: dump.top.path, $0) }

@@ -11,4 +11,6 @@ package struct NewShareReport: Codable, Sendable, Equatable {
     package var sealed: String?
     /// The verification words of that contact card.
     package var cardWords: [String]?
+    /// What is wrong with the shared part of the snapshot; nil if nothing is.
+    package var warnings: [String]?
 }

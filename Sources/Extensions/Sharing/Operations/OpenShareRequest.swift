@@ -41,10 +41,14 @@ package struct OpenShareRequest: Operation {
             let snapshot = try await reading.find()
             return (snapshot, try await reading.restore(snapshot, into: tree, observer: observer))
         }
-        return RestoreReport(
+        let caveats = try await SnapshotCaveats(ofForeign: snapshot, reading.browser())
+        for note in caveats.notes { emit(.note(note)) }
+        var report = RestoreReport(
             snapshot: snapshot.id.description, takenAt: snapshot.createdAt.milliseconds, newer: 0, target: target,
             files: done.files, unchanged: done.unchangedFiles, bytes: done.bytes, problems: done.problems,
-            incomplete: done.incomplete, missed: 0, seconds: took.inSeconds)
+            incomplete: done.incomplete, missed: snapshot.problems, seconds: took.inSeconds)
+        report.caveats = caveats.isEmpty ? nil : caveats
+        return report
     }
 
     private func read(with keys: ContactKeys) throws -> ShareCode {

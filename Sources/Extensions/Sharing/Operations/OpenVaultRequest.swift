@@ -33,11 +33,14 @@ package struct OpenVaultRequest: Operation {
         let (reading, chosen) = (opened.reading, try choose(among: opened.snapshots))
         let tree = try RestoreRequest.openTarget(target, overwrite: overwrite, in: node)
         var (sum, seconds) = (RestoreProgress(), 0.0)
+        var caveats = SnapshotCaveats()
         // Where folders overlap, the newest version of a file is the one that stays.
         for snapshot in overwrite ? chosen : chosen.reversed() {
             let (done, took) = try await service.timed {
                 try await reading.restore(snapshot, into: tree, observer: OperationEvent.observer(emit))
             }
+            caveats.add(
+                try await SnapshotCaveats(ofForeign: snapshot, among: opened.snapshots.reversed(), reading.browser()))
             sum.files += done.files
             sum.unchangedFiles += done.unchangedFiles
             sum.bytes += done.bytes
@@ -45,6 +48,7 @@ package struct OpenVaultRequest: Operation {
             sum.incomplete += done.incomplete
             seconds += took.inSeconds
         }
+        for note in caveats.notes { emit(.note(note)) }
         let newest = chosen[chosen.count - 1]
         return OpenedVaultReport(
             offer: VaultOfferReport(offer, node),

@@ -28,13 +28,14 @@ package struct ShareRequest: Operation {
         try owner.requireNetwork(for: "share")
         let card = try card.map { try ContactCard(text: $0) }
         let chosen = try await SnapshotChoice.making(snapshot, having: paths, from: directory, of: owner)
-        try await chosen.warn(owner, emit: emit)
+        let caveats = try await chosen.warn(owner, emit: emit)
         let name = recipient.isEmpty ? card?.name ?? "" : recipient
-        let wish = MakeShare.Wish(paths: chosen.paths, name: name, reseals: reseals)
+        let wish = MakeShare.Wish(paths: chosen.paths, name: name, reseals: reseals, caveats: caveats)
         let made = try await ShareService(owner).share(chosen.snapshot, wish, observer: OperationEvent.observer(emit))
         let now = owner.context.time.now
         return NewShareReport(
             share: ShareReport(made.record, at: now), words: card == nil ? made.code.words : nil,
-            sealed: try card.map { try SealedCode.seal(made.code, to: $0) }, cardWords: card?.words)
+            sealed: try card.map { try SealedCode.seal(made.code, to: $0) }, cardWords: card?.words,
+            warnings: caveats.isEmpty ? nil : [caveats].lines)
     }
 }

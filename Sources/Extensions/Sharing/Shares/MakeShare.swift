@@ -1,6 +1,7 @@
 import QuloudCore
 import QuloudCrypto
 import QuloudOwner
+import QuloudServices
 
 /// Gives others the right to read a part of a snapshot, and nothing else. What they need lies in a manifest of its own, sealed with keys of its own: a short
 /// code leads to it, however much it is.
@@ -22,6 +23,8 @@ package struct MakeShare: Sendable {
         package var name: String
         /// Copies all of it, so that nobody reads any of it once the share has ended.
         package var reseals: Bool
+        /// What is wrong with these paths in the snapshot, which the reader is told too.
+        package var caveats = SnapshotCaveats()
     }
 
     /// It counts once the custody log says so: `record` is to be proposed.
@@ -30,6 +33,7 @@ package struct MakeShare: Sendable {
         let selection = ShareSelection(wish.paths.isEmpty ? snapshot.roots : wish.paths)
         let plan = try await plan(snapshot, selection)
         guard !plan.isEmpty else { throw ShareError.empty }
+        let annex = selection.annex(for: wish.caveats, of: snapshot)
         let epoch = try await context.vaults.beginShare()
         let vault = try await context.vaults.keys(of: epoch.id)
         let progress = ProgressMeter(BackupProgress(), time: context.time) { _ in }
@@ -37,13 +41,14 @@ package struct MakeShare: Sendable {
         let (start, _) = try await run.placing {
             let content = SharedContent(
                 context, tree: tree, coverage: plan.coverage, reseals: wish.reseals, to: run.stage)
-            let manifest = try await write(snapshot, selection, plan, content, through: run.stage)
+            let manifest = try await write(snapshot, selection, plan, content, annex, through: run.stage)
             var notes = SnapshotNotes()
             notes.reach = context.settings.reach
             let shared = Snapshot(
                 id: SnapshotID(context.entropy.bytes32()), number: 1, createdAt: snapshot.createdAt, label: "",
                 host: "", base: [], roots: selection.roots, manifest: manifest, files: plan.files,
-                directories: plan.directories, bytes: plan.bytes, problems: 0, notes: notes)
+                directories: plan.directories, bytes: plan.bytes, problems: annex.problems.count + wish.caveats.unnamed,
+                notes: notes)
             var writer = WireWriter()
             writer.put(shared)
             return try await run.stage.submit(writer.take()[...], source: [], purpose: .metadata).value().ref
@@ -67,7 +72,7 @@ package struct MakeShare: Sendable {
 
     private func write(
         _ snapshot: Snapshot, _ selection: ShareSelection, _ plan: SharePlan, _ content: SharedContent,
-        through stage: SealingStage
+        _ annex: ManifestAnnex, through stage: SealingStage
     ) async throws -> ChunkRef {
         let manifest = ManifestWriter(
             stage: stage, catalog: context.catalog, grant: ReadGrant(context: context, epoch: stage.vault.epoch),
@@ -84,7 +89,7 @@ package struct MakeShare: Sendable {
             try await manifest.catchUp()
         }
         try await content.close()
-        return try await manifest.finish(naming: [])
+        return try await manifest.finish(naming: [], annex: annex)
     }
 }
 

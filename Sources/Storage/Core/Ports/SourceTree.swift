@@ -100,3 +100,8 @@ extension TreeError: ExplainedError {
         Failure(.failed, description, hint: "check the path, its permissions and the free space on the disk")
     }
 }
+
+extension TreeError {
+    /// For a path that was named for a backup. Snapshots record its text, by which readers recognise it.
+    package static let noSuchPath = TreeError(.vanished, "no such file or folder")
+}

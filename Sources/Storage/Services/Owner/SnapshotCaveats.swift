@@ -6,6 +6,11 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
     package struct Unsaved: Codable, Sendable, Equatable {
         package var path: RawText
         package var reason: String
+
+        var text: String {
+            if reason == TreeError.noSuchPath.description { return "did not exist when this snapshot was made" }
+            return "not saved correctly in this snapshot: \(reason)"
+        }
     }
 
     package var shrunk: [Recoverability.ShrunkFolder] = []
@@ -13,6 +18,9 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
     package var unsaved: [Unsaved] = []
     /// Further such entries, whose paths the snapshot does not record.
     package var unnamed = 0
+
+    /// Paths that were named for the backup and did not exist, and that no earlier snapshot has: nothing is missing.
+    package var absent: [RawText]?
 
     private static let namedMax = 100
 
@@ -23,6 +31,9 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
 
     package var isEmpty: Bool { self == SnapshotCaveats() }
 
+    /// Whether a reader gets less than was there to be saved.
+    package var isFaulty: Bool { !shrunk.isEmpty || !unsaved.isEmpty || unnamed > 0 || isPartial == true }
+
     package var notes: [NoteReport] {
         let losses = shrunk.map {
             ($0.cause ?? .lost).caveat(path: $0.path.text) + "; see snapshot \($0.snapshot.prefix(12))"
@@ -30,12 +41,11 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
         let further = unsaved.isEmpty ? "" : "more "
         let more =
             "\(Wording.count(unnamed, further + "file or folder", further + "files or folders")) could not be saved in this snapshot"
-        return losses.map { NoteReport(isWarning: true, text: $0) }
-            + unsaved.map {
-                NoteReport(
-                    isWarning: true, subject: $0.path.text, text: "not saved correctly in this snapshot: \($0.reason)")
-            }
-            + (unnamed > 0 ? [NoteReport(isWarning: true, text: more)] : [])
+        var notes = losses.map { NoteReport(isWarning: true, text: $0) }
+        notes += unsaved.map { NoteReport(isWarning: true, subject: $0.path.text, text: $0.text) }
+        if unnamed > 0 { notes.append(NoteReport(isWarning: true, text: more)) }
+        let mistyped = "was named for the backup, but did not exist, and no earlier snapshot has it; check the path"
+        return notes + (absent ?? []).map { NoteReport(isWarning: true, subject: $0.text, text: mistyped) }
     }
 
     /// - Parameter paths: empty for the whole snapshot.
@@ -46,23 +56,75 @@ package struct SnapshotCaveats: Codable, Sendable, Equatable {
                 among: try await owner.context.catalog.snapshots(), explainedBy: warnings, in: paths)
         }
         guard snapshot.problems > 0 else { return }
-        let recorded = try await owner.browser.annex(of: snapshot).problems
-        let meant = recorded.filter { problem in
-            paths.isEmpty || paths.contains { $0.contains(problem.path) || problem.path.contains($0) }
+        var recorded = try await owner.browser.annex(of: snapshot).problems
+        let unrecorded = snapshot.problems - recorded.count
+        let missing = recorded.filter { $0.reason == TreeError.noSuchPath.description && $0.concerns(paths) }
+        for problem in missing.prefix(Self.namedMax) {
+            guard try await !owner.hasSaved(problem.path, before: snapshot) else { continue }
+            absent = (absent ?? []) + [RawText(bytes: snapshot.base.appending(problem.path))]
+            recorded.removeAll { $0 == problem }
         }
+        add(recorded, unrecorded: unrecorded, of: snapshot, in: paths)
+    }
+
+    /// Of a snapshot that somebody else has made.
+    /// - Parameter others: what the reader knows of its history, oldest first.
+    package init(ofForeign snapshot: Snapshot, among others: [Snapshot] = [], _ browser: SnapshotBrowser) async throws {
+        if !snapshot.notes.shrinkMarks.isEmpty { shrunk = snapshot.losses(among: others, explainedBy: [], in: []) }
+        guard snapshot.problems > 0 else { return }
+        let recorded = try await browser.annex(of: snapshot).problems
+        add(recorded, unrecorded: snapshot.problems - recorded.count, of: snapshot, in: [])
+    }
+
+    private mutating func add(
+        _ recorded: [ManifestAnnex.Problem], unrecorded: Int, of snapshot: Snapshot, in paths: [TreePath]
+    ) {
+        let meant = recorded.filter { $0.concerns(paths) }
         if snapshot.notes.isPartial, !meant.isEmpty { isPartial = true }
         unsaved = meant.prefix(Self.namedMax).map {
             Unsaved(path: RawText(bytes: snapshot.base.appending($0.path)), reason: $0.reason)
         }
         let isWhole = paths.isEmpty || snapshot.roots.allSatisfy { root in paths.contains { $0.contains(root) } }
-        unnamed = meant.count - unsaved.count + (isWhole ? max(snapshot.problems - recorded.count, 0) : 0)
+        unnamed = meant.count - unsaved.count + (isWhole ? max(unrecorded, 0) : 0)
     }
 
-    mutating func add(_ other: SnapshotCaveats) {
+    package mutating func add(_ other: SnapshotCaveats) {
         shrunk += other.shrunk
         unsaved += other.unsaved
         unnamed += other.unnamed
         isPartial = isPartial ?? other.isPartial
+        if let more = other.absent { absent = (absent ?? []) + more }
+    }
+}
+
+extension [SnapshotCaveats] {
+    /// The warnings as sentences, each once.
+    package var lines: [String] {
+        var seen = Set<String>()
+        return flatMap(\.notes).map { $0.subject.isEmpty ? $0.text : "\($0.subject): \($0.text)" }
+            .filter { seen.insert($0).inserted }
+    }
+}
+
+extension ManifestAnnex.Problem {
+    fileprivate func concerns(_ paths: [TreePath]) -> Bool {
+        paths.isEmpty || paths.contains { $0.contains(path) || path.contains($0) }
+    }
+}
+
+extension OwnerService {
+    /// True in doubt. Of a series that backs up a folder above the path, it looks into the first and the last snapshot.
+    fileprivate func hasSaved(_ path: TreePath, before snapshot: Snapshot) async throws -> Bool {
+        let earlier = try await context.catalog.snapshots().prefix { $0.id != snapshot.id }
+        guard earlier.allSatisfy({ $0.base == snapshot.base && !$0.roots.contains(where: path.contains) }) else {
+            return true
+        }
+        for series in earlier.filter({ $0.roots.contains { $0.contains(path) } }).bySeries {
+            for other in [series.first, series.last].compactMap(\.self) {
+                do { if try await browser.entry(at: path, in: other) != nil { return true } } catch { return true }
+            }
+        }
+        return false
     }
 }
 

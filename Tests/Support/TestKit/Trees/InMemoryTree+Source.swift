@@ -5,7 +5,7 @@ extension InMemoryTree: SourceTree {
     /// Links are not followed: nobody names one here.
     package func resolve(_ path: [UInt8]) async throws(TreeError) -> SystemPath {
         let path = SystemPath.normalised(path)
-        _ = try await entry(at: path)
+        do { _ = try await entry(at: path) } catch { throw error.kind == .vanished ? .noSuchPath : error }
         return path
     }
 

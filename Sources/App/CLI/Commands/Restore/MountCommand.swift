@@ -47,8 +47,8 @@ extension MountCommand {
                 .usage, "cannot mount on \(folder): the folder is not empty, and the mount would hide its contents",
                 hint: "use an empty folder")
         }
-        try await session.asking { node, _ in
-            let files = SnapshotFiles(node) { output.failure($0) }
+        try await session.asking { node, emit in
+            let files = SnapshotFiles(node, warn: emit) { output.failure($0) }
             let mount: Mount
             do throws(Errno) { mount = try Mount(files, on: folder.bytes) } catch {
                 throw Failure(

@@ -63,10 +63,13 @@ extension SnapshotCaveats {
                 .partly, "this is a partial snapshot: it lacks everything that its backup had not reached",
                 hint: "run `quloud snapshots` to look for a complete one")
         }
-        guard !isEmpty else { return nil }
+        guard isFaulty else { return nil }
+        let count = HumanText.count(unsaved.count + unnamed, "file or folder was", "files or folders were")
+        let wereMissing = unnamed == 0 && unsaved.allSatisfy { $0.reason == TreeError.noSuchPath.description }
         return Failure(
             .partly,
-            "\(HumanText.count(unsaved.count + unnamed, "file or folder was", "files or folders were")) not saved correctly in this snapshot",
+            wereMissing
+                ? "\(count) missing when this snapshot was made" : "\(count) not saved correctly in this snapshot",
             hint: "run `quloud find NAME` to look for a good version in another snapshot")
     }
 }

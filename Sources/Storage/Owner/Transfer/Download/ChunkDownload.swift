@@ -202,12 +202,22 @@ struct ChunkDownload<Value: Sendable> {
         return ChunkUnavailable(
             chunk: chunk.id,
             attempts: ((pieces?.attempts ?? []) + attempts + absent.map(\.absence)).filter { seen.insert($0).inserted },
-            metDamage: metDamage || pieces?.metDamage == true, hint: hints.first)
+            metDamage: metDamage || pieces?.metDamage == true, hint: hints.first,
+            isLost: absent.isEmpty && (pieces?.isLost ?? (replicas?.isEmpty == false)) && isBeyondWaiting)
     }
+
+    /// A reader's catalog says nothing of who has the chunk.
+    private var isBeyondWaiting: Bool {
+        guard !context.isReader, !isIncomplete, busy.isEmpty else { return false }
+        return known.allSatisfy { hasRefused($0) || isGone($0) }
+    }
+
+    private func isGone(_ node: NodeID) -> Bool { isPeer(node) && !isCounting(node) }
 
     /// Why a destination did not return the chunk.
     private func reason(of node: NodeID) -> String {
         let (name, record) = (context.name(of: node), destinations[node])
+        if isGone(node), !hasRefused(node) { return "\(name) was removed or declared lost" }
         if record.isIncompatible { return "\(name) uses an incompatible protocol" }
         // A store that is at fault says why; its holder only says that it cannot read.
         let knowsBetter = isPeer(node) ? record.state == .refused : !record.answersPromptly

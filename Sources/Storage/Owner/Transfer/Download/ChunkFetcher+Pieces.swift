@@ -132,6 +132,7 @@ struct PieceSearch {
         let count = "found \(found.count) of the \(Wording.count(needed, "piece")) needed"
         return ChunkUnavailable(
             chunk: chunk, attempts: [count] + Set(failures.flatMap(\.attempts)).sorted(),
-            metDamage: failures.contains(where: \.metDamage))
+            metDamage: failures.contains(where: \.metDamage),
+            isLost: sources.count - Set(failures.filter(\.isLost).map(\.chunk)).count < needed)
     }
 }

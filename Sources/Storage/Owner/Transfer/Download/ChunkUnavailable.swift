@@ -9,6 +9,8 @@ package struct ChunkUnavailable: Error, Sendable, Equatable {
     package var metDamage = false
     /// What to do about one of those destinations, if its fault is known.
     var hint: String?
+    /// Every destination that the catalog names has refused it or was declared lost, so starting one is no remedy.
+    var isLost = false
 }
 
 extension ChunkUnavailable: ExplainedError {
@@ -16,7 +18,9 @@ extension ChunkUnavailable: ExplainedError {
         let reasons = attempts.isEmpty ? "no replica of it is known" : attempts.joined(separator: "; ")
         return Failure(
             .failed, "cannot fetch chunk \(chunk.short): \(reasons)",
-            hint: hint
-                ?? "\(Wording.connectAll) and try again; `quloud status` shows which are missing")
+            hint: isLost
+                ? "no current holder or store has this data, so it is lost unless a former one comes back with it; try "
+                    + "another snapshot, or run `quloud repair`, which uploads it again if its file is still unchanged"
+                : hint ?? "\(Wording.connectAll) and try again; `quloud status` shows which are missing")
     }
 }
