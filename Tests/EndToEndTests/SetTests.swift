@@ -140,7 +140,7 @@ import Testing
             try await eventually("the backup begins") { access(folder + "/before", F_OK) == 0 }
             #expect(try await fleet.owner.run("pause", "1h").exit == .code(0))
             try await eventually("it is broken off") {
-                (try? String(contentsOfFile: folder + "/after", encoding: .utf8)) == "failed\n"
+                (try? String(contentsOfFile: folder + "/after", encoding: .utf8)) == "paused\n"
             }
         }
     }

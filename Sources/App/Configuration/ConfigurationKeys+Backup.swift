@@ -97,7 +97,7 @@ extension ConfigurationKey {
             backup, "after", \.backup.after,
             """
             A shell command to run after each backup, even a failed one. It gets QULOUD_SET, QULOUD_SNAPSHOT and \
-            QULOUD_RESULT, which is "protected", "partly" or "failed".
+            QULOUD_RESULT, which is "protected", "partly", "failed", or "paused" if it will go on later.
             """
         ),
         .duration(

@@ -35,10 +35,16 @@ extension OwnerService {
                 report.commands = [before, after].compactMap { $0 }
                 return report
             } catch {
-                _ = try? await runAfter(set, "failed", snapshot: "")
+                _ = try? await runAfter(set, isBeingPaused ? "paused" : "failed", snapshot: "")
                 throw error
             }
         }
+    }
+
+    /// Whether the current task was stopped by a pause, and will run again.
+    private var isBeingPaused: Bool {
+        guard Task.isCancelled, let operation = OperationTable.currentOperation() else { return false }
+        return operation.isPaused || operation.origin == .schedule && background.hold != nil
     }
 
     private func back(
