@@ -35,6 +35,10 @@ import Testing
             try await home.perform(ContentsRequest(snapshot: new, path: "/home/db.gz", from: nil))
             return nil
         },
+        ContentCheckRequest.name: { home, _, new in
+            try await home.perform(ContentCheckRequest(snapshot: new, path: "/home"))
+            return nil
+        },
         RecoverRequest.name: { home, _, _ in
             let copies = try await home.catalog.summary().replicas.counting
             home.loseMachine()

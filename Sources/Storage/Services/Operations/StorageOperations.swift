@@ -9,7 +9,7 @@ package enum StorageOperations {
         RestoreRequest.self, FilteredRestoreRequest.self, OverwriteRequest.self, RestorePreviewRequest.self,
         ListRequest.self,
         FindRequest.self, CompareRequest.self, LookRequest.self,
-        FolderRequest.self, ReadRequest.self, ContentsRequest.self, EntryStatusRequest.self,
+        FolderRequest.self, ReadRequest.self, ContentsRequest.self, ContentCheckRequest.self, EntryStatusRequest.self,
         RetrievalFaultsRequest.self, NoteRestoresRequest.self, UndoableRestoreRequest.self, RestoreChangesRequest.self,
         FolderSizesRequest.self, GiveUpSourcesRequest.self,
         // Audit
@@ -29,7 +29,7 @@ package enum StorageOperations {
         RenameFriendRequest.self, MoveHubRequest.self, DeclareLostRequest.self, LeaveRequest.self, GrantRequest.self,
         HoldingsRequest.self, ScrubRequest.self, DrainRequest.self, RetireRequest.self, ExtendLeasesRequest.self,
         UnlockRequest.self, AdmitRequest.self, StrangersRequest.self, ExpelStrangerRequest.self,
-        SpareStrangersRequest.self,
+        SpareStrangersRequest.self, ReadmitStrangerRequest.self,
         // Own stores
         StoresRequest.self, EjectStoreRequest.self, StoreKeyRequest.self, HandBackRequest.self,
         RoomRequest.self, MakeRoomRequest.self, ReplaceStoreRequest.self, StrandedDataRequest.self,
