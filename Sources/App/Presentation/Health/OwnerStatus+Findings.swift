@@ -173,8 +173,7 @@ extension OwnerStatus {
             findings.append(
                 Finding(
                     .loss, .chunksLost, lossText,
-                    hint: "run `quloud repair` to upload it again from the original files; "
-                        + "the command lists any files that it cannot repair"))
+                    hint: lossHint))
         }
         if unlearntSnapshots > 0 {
             findings.append(
