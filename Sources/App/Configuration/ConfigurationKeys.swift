@@ -195,8 +195,8 @@ extension ConfigurationKey {
         .flag(
             "owner", "save_bucket_keys", \.owner.savesBucketKeys,
             """
-            Whether a recovery brings back the access keys of your buckets. Anybody with the recovery phrase and one \
-            replica could then erase those buckets.
+            Whether a recovery brings back the access keys of your buckets, and the logins of your rclone remotes. \
+            Anybody with the recovery phrase and one replica could then erase those stores.
             """
         ),
         .flag(

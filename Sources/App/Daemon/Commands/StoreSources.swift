@@ -20,8 +20,9 @@ extension [Configuration.Store] {
         (all[index].place, all[index].endpoint, all[index].region) = (found.place, found.endpoint, found.region)
         (all[index].credentialsFile, all[index].asOf) = (found.credentialsFile, found.asOf)
         if found.asOf > 0 { all[index].isReadOnly = true }
-        // A store may have been copied from a bucket to a disk.
-        if !found.site.isBucket { (all[index].lockFor, all[index].counts) = (.zero, false) }
+        // A store may have been copied from a bucket to a disk or a remote.
+        if !found.site.isBucket { all[index].lockFor = .zero }
+        if found.site.isDisk { all[index].counts = false }
         return all
     }
 }

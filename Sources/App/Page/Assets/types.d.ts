@@ -137,7 +137,7 @@ interface Setup {
   awaited: AwaitedSource[]; givenUp: string[]; network?: FormerNetwork; sourceProblem?: Problem;
 }
 interface AwaitedSource {
-  id: string; name: string; kind: "disk" | "bucket" | "member" | "network"; place?: string; endpoint?: string; region?: string;
+  id: string; name: string; kind: "disk" | "bucket" | "remote" | "member" | "network"; place?: string; endpoint?: string; region?: string;
   needsNetwork?: boolean; problem?: string;
 }
 interface FormerNetwork {

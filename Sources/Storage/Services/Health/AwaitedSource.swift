@@ -9,9 +9,9 @@ package struct AwaitedSource: Codable, Sendable, Equatable {
     package var id: String
     /// What `quloud recover --without` calls it.
     package var name: String
-    /// "disk", "bucket", "member", or "network" for holders that are not known one by one.
+    /// "disk", "bucket", "remote", "member", or "network" for holders that are not known one by one.
     package var kind: RecoverySource.Kind
-    /// A disk's folder, or a bucket's address.
+    /// A disk's folder, or the address of a bucket or remote.
     package var place: String?
     package var endpoint: String?
     package var region: String?

@@ -28,7 +28,7 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var name: String
     /// The id of its holder.
     package var node: String
-    /// A folder, or "s3://bucket/prefix".
+    /// A folder, "s3://bucket/prefix" or "rclone:remote:path".
     package var place: String
     /// "attached", "unplugged", "ejected", "opening", "failed", or "unchecked" if no daemon has looked.
     package var state: State
@@ -66,6 +66,7 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     package var sharesDisk: Bool
     /// An intruder on this machine could not erase it now.
     package var survivesBreakIn: Bool
+    /// Also for a remote, which has no endpoint and no locks.
     package var bucket: Bucket?
     /// Stored bytes that could not be restored without it; only `stores remove` counts them.
     package var soleBytes: Int64?

@@ -122,6 +122,10 @@ struct AddStoreCommand: Command {
             lines.append(Self.protection(prepared))
             lines.append(
                 "write the bucket and its endpoint beside your recovery phrase; `quloud key show` prints the steps")
+        } else if store.site.kind == .remote {
+            lines.append("the node has its own copy of the remote's settings; `stores edit --credentials` renews it")
+            lines.append(
+                "keep the server's address and login beside your recovery phrase, because a recovery needs them")
         }
         if case .bucketNode = origin {
             lines.append(

@@ -7,7 +7,7 @@ enum StoresCommand {
     private static let settings = (StoreOptions.bucket + StoreOptions.own).map(\.name)
 
     static let definition = CommandDefinition(
-        name: "stores", summary: "back up to your own disk or bucket",
+        name: "stores", summary: "back up to your own disk, bucket or server",
         options: StoreOptions.bucket + StoreOptions.own + [
             Option("force"), Option("now"), Option("cancel"), Option("node-config", value: "FILE"),
         ],
@@ -16,6 +16,7 @@ enum StoresCommand {
                    quloud stores add NAME DEVICE [options]
                    quloud stores add NAME FOLDER [options]
                    quloud stores add NAME s3://BUCKET/PREFIX --endpoint URL --credentials FILE [options]
+                   quloud stores add NAME rclone:REMOTE:PATH [--credentials FILE] [options]
                    quloud stores edit NAME [options]
                    quloud stores eject NAME [--now]
                    quloud stores room NAME [CHOICE [SET]]
@@ -24,9 +25,10 @@ enum StoresCommand {
                    quloud stores remove NAME [--force]
                    quloud stores convert NAME [--node-config FILE] [options]
 
-            An own store is a disk or a bucket that gets a complete, encrypted replica of your backups, in
+            An own store is a disk, bucket or remote with a complete, encrypted replica of your backups, in
             addition to any holders. The recovery phrase and one store are enough for `quloud recover --from`.
-            A disk may be unplugged, and catches up when it is mounted again.
+            A disk may be unplugged, and catches up when it is mounted again. A remote is an SFTP server, a
+            cloud drive or anything else that you set up with `rclone config`; the node copies its settings.
 
               add         create a store in FOLDER/quloud-store or in the bucket, or take up one of yours
                           that is already there. Run it again after a move, or to undo eject.
@@ -43,7 +45,7 @@ enum StoresCommand {
 
             Options:
               --off-site          the store would survive a fire here; for a disk, while it is unplugged
-                                  (default for a bucket outside the local network)
+                                  (default for a bucket or remote outside the local network)
               --on-site           it would not
               --away-max DURATION
                                   how long a disk may be away before status raises an alarm (default: 7d)
@@ -52,7 +54,7 @@ enum StoresCommand {
               --cancel            replace: stop, and keep both stores
               --force             remove: go on even if it has the only replica of some data
 
-            Options for a bucket:
+            Options for a bucket; a remote takes --credentials, --counts, --no-counts and --sample-percent:
             \(StoreOptions.bucketHelp)
               --counts            count it towards the replication factor: holders get one replica fewer
               --no-counts         keep its replica in addition to the holders' (default, except for convert)
@@ -66,6 +68,7 @@ enum StoresCommand {
               quloud stores add usb /dev/sdb1
               quloud stores add usb /mnt/usb
               quloud stores add cloud s3://backups/nas --endpoint https://s3.example --credentials key.txt
+              quloud stores add box rclone:box:backups/nas
               quloud stores edit usb --off-site --away-max 30d
               quloud stores eject usb
               quloud stores room usb
