@@ -27,6 +27,7 @@ final class RcloneSandbox: Sendable {
     /// Debian and systemd assign this id to nobody. The broker has the next one.
     private static let user: UInt32 = 60998
     private static let prefix = "quloud-rclone-"
+    private static let asFolder = O_RDONLY | O_DIRECTORY | O_NOFOLLOW
     private static let authorities = [
         "/etc/ssl/certs", "/etc/ssl/cert.pem", "/etc/ssl/ca-bundle.pem", "/etc/pki/tls/certs", "/etc/ca-certificates",
         "/etc/pki/ca-trust/extracted", "/usr/share/ca-certificates", "/usr/local/share/ca-certificates",
@@ -57,7 +58,7 @@ final class RcloneSandbox: Sendable {
         Self.removeLeftovers(in: parent)
         try parent.makeDirectory(name, mode: 0o700)
         do {
-            let folder = try parent.openDirectory(name)
+            let folder = try parent.open(name, Self.asFolder)
             try folder.lock()
             let user = try Self.fill(folder, for: launch)
             let sandbox = ServerSandbox(
@@ -85,7 +86,7 @@ final class RcloneSandbox: Sendable {
     /// Returns the user that rclone is to run as; nil for this one.
     private static func fill(_ folder: FileDescriptor, for launch: RcloneLaunch) throws(Errno) -> UInt32? {
         try folder.makeDirectory(Array(writable.utf8), mode: 0o700)
-        let work = try folder.openDirectory(Array(writable.utf8))
+        let work = try folder.open(Array(writable.utf8), asFolder)
         // Root cannot give files away in a user namespace with one user.
         let user = ProcessUser.isRoot && (try? work.setOwner(user: user, group: user)) != nil ? user : nil
         for (name, content) in launch.settings.files(for: launch.address, as: alias, in: writable) {
@@ -100,7 +101,7 @@ final class RcloneSandbox: Sendable {
     private static func removeLeftovers(in parent: FileDescriptor) {
         for name in (try? parent.names()) ?? [] where name.starts(with: prefix.utf8) {
             // A folder is locked before it gets any content.
-            guard let folder = try? parent.openDirectory(name), (try? folder.status().user) == geteuid(),
+            guard let folder = try? parent.open(name, asFolder), (try? folder.status().user) == geteuid(),
                 (try? folder.names().isEmpty) == false, (try? folder.lock()) != nil
             else { continue }
             try? parent.removeTree(name)
