@@ -5,9 +5,11 @@ import json
 import os
 import random
 import re
+import shutil
 import socket
 import sqlite3
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -44,6 +46,7 @@ class Household(Fleet):
     def __init__(self, quloud, folder):
         super().__init__(folder)
         self.quloud = str(Path(quloud).resolve())
+        self.disks = {}
         self.broker, page = free_address(range(20_000, 25_000)), free_address(range(25_000, 30_000))
         # Whatever the machine has at the usual port is left alone. Ada comes first, and the others find it taken.
         self.environment |= {"QULOUD_BROKER_PUBLIC_HOST": "127.0.0.1", "QULOUD_PAGE_LISTEN": page, "TZ": "UTC",
@@ -64,6 +67,19 @@ class Household(Fleet):
         """Everybody is there, and both sets are backed up.
 
         more: names of further documents"""
+        self.write_files(more)
+        self.ada("init", "--data-dir", str(self.folder / "ada/data"), "--listen", self.broker, "--quorum", str(max(len(friends), 1)))
+        self.serve("ada")
+        for name in friends:
+            self.befriend(name)
+        if not friends:
+            self.add_disk("usb")
+        with open(self.folder / "ada/node.toml", "a") as file:
+            file.write(SETS.format(self.folder))
+        self.ada("reload")
+        self.until_done()
+
+    def write_files(self, more):
         home = self.folder / "home"
         for path, count in (("Pictures/2026 Lofoten", 9), ("Pictures/Garden", 5), ("Documents/House", 6)):
             (home / path).mkdir(parents=True)
@@ -72,19 +88,28 @@ class Household(Fleet):
                 (home / path / name).write_bytes(os.urandom(200_000 + number * 30_000))
         for name in ("letter.txt", *more):
             (home / "Documents" / name).write_text("Dear Mira,\n" * 40)
-        self.ada("init", "--data-dir", str(self.folder / "ada/data"), "--listen", self.broker, "--quorum", str(len(friends)))
-        self.serve("ada")
-        for name in friends:
-            code = self.start("invitation", self.command("ada", "invite", name), until=r"quloud join \S+ (\S+)")[1]
-            self.run(self.command(name, "join", self.broker, code, "--data-dir", str(self.folder / name / "data")))
-            self.stop("invitation")
-            self.serve(name)
-            (self.folder / f"{name}-files").mkdir()
-            (self.folder / f"{name}-files/notes").write_bytes(os.urandom(700_000 + 90_000 * len(name)))
-        with open(self.folder / "ada/node.toml", "a") as file:
-            file.write(SETS.format(self.folder))
-        self.ada("reload")
-        self.until_done()
+
+    def befriend(self, name):
+        code = self.start("invitation", self.command("ada", "invite", name), until=r"quloud join \S+ (\S+)")[1]
+        self.run(self.command(name, "join", self.broker, code, "--data-dir", str(self.folder / name / "data")))
+        self.stop("invitation")
+        self.serve(name)
+        (self.folder / f"{name}-files").mkdir()
+        (self.folder / f"{name}-files/notes").write_bytes(os.urandom(700_000 + 90_000 * len(name)))
+
+    def add_disk(self, name, *options):
+        """In memory, because a store on the disk of the files would not count."""
+        self.disks[name] = Path(tempfile.mkdtemp(prefix=f"quloud-{name}-", dir="/dev/shm"))
+        self.ada("stores", "add", name, str(self.disks[name]), *options)
+
+    def carry_away(self, name):
+        self.ada("stores", "eject", name)
+        shutil.rmtree(self.disks[name])
+
+    def stop_all(self):
+        super().stop_all()
+        for disk in self.disks.values():
+            shutil.rmtree(disk, ignore_errors=True)
 
     def friends_back_up(self, friends=FRIENDS):
         for name in friends:

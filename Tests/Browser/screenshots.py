@@ -24,7 +24,8 @@ VIEWS = {"overview": "overview", "events": "overview/events", "backups": "backup
 
 # The nodes live in a temporary folder, whose name only distracts.
 WITHOUT_SCRATCH_FOLDER = """(walker => { while (walker.nextNode()) walker.currentNode.data =
-  walker.currentNode.data.replaceAll(/\\S*quloud-rehearsal-\\w+/g, "") })(document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT))"""
+  walker.currentNode.data.replaceAll(/\\S*quloud-rehearsal-\\w+/g, "").replaceAll(/\\/dev\\/shm\\/quloud-(\\w+)-\\w+/g, "/mnt/$1")
+ })(document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT))"""
 
 
 class Camera(User):
@@ -103,6 +104,17 @@ def grow(household):
     household.serve("ada")
 
 
+def add_disks(household):
+    """Films go only to two disks that take turns, and the second is at the office."""
+    films = household.folder / "home/Films"
+    films.mkdir()
+    (films / "lofoten.mp4").write_bytes(os.urandom(9_000_000))
+    household.add_disk("usb")
+    household.add_disk("office", "--off-site", "--away-max", "30d")
+    household.ada("sets", "add", "films", str(films), "--to", "usb", "--to", "office", "--schedule", "manual")
+    household.ada("backup", "films")
+
+
 def trouble(household):
     broken = household.folder / "home/Pictures/catalog.db"
     with closing(sqlite3.connect(broken)) as database:
@@ -118,8 +130,10 @@ def play(household):
     with Camera("--ignore-certificate-errors") as camera:
         first_run(camera, household)
         household.build()
+        add_disks(household)
         grow(household)
         household.remember_a_month()
+        household.carry_away("office")
         household.ada("share", "photos@latest", "--for", "Grandma")
         household.ada("vault", "trust", "default", "mira", "jonas", "lena")
         camera.open(household.link())
@@ -129,6 +143,10 @@ def play(household):
         camera.sees("The password is set")
         camera.tour("healthy", skipped=("restore",))
         camera.dialog("notification", "Add a notification")
+        camera.press("Backups")
+        camera.press("photos")
+        camera.press(camera.until("document.querySelector('.runs button:last-child')?.ariaLabel", "the runs are shown"))
+        camera.dialog("run")
         camera.press("Overview")
         camera.dialog("if-lost", "mira")
         for name in "Restore", str(household.folder / "home/Pictures"), "Garden", "Select garden-002.jpg", "Select garden-003.jpg":
