@@ -65,6 +65,7 @@ def one_disk(owner, household):
 
 
 def a_friend_for_one_set(owner, household):
+    household.ada("config", "set", "broker.listen", household.broker)
     household.befriend("mira")
     household.ada("backup", "documents")
     file = household.folder / "ada/node.toml"

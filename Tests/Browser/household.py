@@ -68,7 +68,8 @@ class Household(Fleet):
 
         more: names of further documents"""
         self.write_files(more)
-        self.ada("init", "--data-dir", str(self.folder / "ada/data"), "--listen", self.broker, "--quorum", str(max(len(friends), 1)))
+        network = ["--listen", self.broker, "--quorum", str(len(friends))] if friends else ["--quorum", "1"]
+        self.ada("init", "--data-dir", str(self.folder / "ada/data"), *network)
         self.serve("ada")
         for name in friends:
             self.befriend(name)

@@ -60,7 +60,7 @@ import Testing
             let place = InMemoryStorePlace(totalBytes: OwnStore.reserve(sharesDisk: false) + 4_000_000)
             let secret = SecretBytes(copying: testBytes(NodeKeys.secretCount))
             var store = OwnStore("usb", id: try NodeKeys(secret: secret).id, at: StoreSite("/mnt/usb"))
-            store.isOffSite = isOffSite
+            (store.isOffSite, store.awayMax) = (isOffSite, .seconds(3600))
             var (letters, films) = (
                 BackupSet(name: "letters", paths: ["/letters"]), BackupSet(name: "films", paths: ["/films"])
             )
@@ -127,7 +127,7 @@ import Testing
             #expect(disk.lackingBytes ?? 0 > 200_000)
             #expect(members.state == .current && members.snapshot == second)
             #expect(try await site.runs().last?.destinations?.map(\.isWhole) == [false, true])
-            try await site.home.time.sleep(for: Home.day * 400)
+            try await site.home.time.sleep(for: .seconds(7200))
             let late = try await site.cell()
             #expect(late.doubt == .unreachable && !late.survivesSiteLoss)
         }
@@ -211,10 +211,11 @@ import Testing
             run.failedFiles = FailedFilesReport(files: [.init(path: String(repeating: "a", count: 10_000), reason: "")])
             try log.record(run, of: "often")
         }
-        let runs = log.runs(of: "often")
-        #expect(runs.count == RunLog.perSetMax && log.runs(of: "rare").count == 1)
+        var often = BackupSet(name: "renamed", paths: [])
+        often.formerNames = ["often"]
+        let runs = log.runs(of: often)
+        #expect(runs.count == RunLog.perSetMax && log.runs(of: BackupSet(name: "rare", paths: [])).count == 1)
         #expect(runs.last?.failedFiles != nil && runs.count { $0.failedFiles != nil } < 30)
-        #expect(log.runs(of: "renamed", with: ["150"]) == runs)
     }
 
     // MARK: The forecast

@@ -2,10 +2,9 @@
 import { databasesAndLogs, workCard } from "./activity.js";
 import { get } from "./api.js";
 import { growthChart } from "./charts.js";
-import { copiesCard, destinationName } from "./copies.js";
+import { copiesCard, destinationName, usesMembers } from "./copies.js";
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
 import { address, badge, card, facts, fill, h, heading, more, problemBox, quiet, row, table } from "./dom.js";
-import { hasNetwork } from "./features.js";
 import { backUpButton } from "./findings.js";
 import { ago, bytes, count, date, relative } from "./format.js";
 import { emptyState, icon } from "./icons.js";
@@ -41,7 +40,7 @@ function setFacts(set) {
     ["Last backup", !set.lastAt ? "never" : ago(set.lastAt, now)],
     ["Next", set.isRunning ? "running" : set.isSuspended ? "suspended" : !set.nextAt ? "on demand" : set.nextAt <= now ? "due now" : relative(set.nextAt, now)],
     set.bytes !== undefined && ["Size", bytes(set.bytes)],
-    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, hasNetwork() ? "holder" : "store")}` : "this machine"],
+    spare !== undefined && ["Survives the loss of", spare < 0 ? "nothing" : spare ? `this machine and ${count(spare, usesMembers() ? "holder" : "store")}` : "this machine"],
     places.length > 0 && ["Goes to", places.join(", ")],
     [`Schedule (${overview.timeZone})`, set.schedule ?? "none"],
     ["Keeps", set.keeps ?? "all snapshots"],

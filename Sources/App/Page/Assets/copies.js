@@ -14,6 +14,14 @@ const DOUBTS = {
 /** @type {Record<string, string>} */
 const TROUBLES = { unresponsive: "Not responding", full: "Full", read_only: "Read-only", emptied: "Emptied", refused: "Refuses access" };
 
+/**
+ * A network that nobody has joined yet is no destination for an owner with stores.
+ * @type {() => boolean}
+ */
+export function usesMembers() {
+  return !overview.status.owner?.isAlone || overview.friends.length > 0;
+}
+
 /** @type {(destination: string) => string} */
 export function destinationName(destination) {
   return destination === MEMBERS ? "Members" : destination;
@@ -128,7 +136,7 @@ export function copiesCard(only) {
   return card(only === undefined ? "Where your backups are" : "Copies", [
     h("div.sideways", {}, h(only === undefined ? "table.copies" : "table.copies.single", {},
       h("thead", {}, h("tr", {}, h("th", { scope: "col" }, "Set"), heads, h("th", { scope: "col" }, "After a fire", h("span.help", {}, "at this site")))), h("tbody", {}, rows))),
-    h("div.help", {}, quiet("Each cell has the age of the newest snapshot that is whole there. “Proved” means that an audit has found its data intact.",
+    h("div.help", {}, quiet("A cell has the age of the newest whole snapshot there. “Proved” means that an audit found it intact.",
       trustsMembers && " Members count as off site unless they have this machine's site name.")),
   ]);
 }

@@ -1,8 +1,7 @@
 // The part of a set's form that chooses its destinations, and says how much would go to each.
 import { post, problemOf } from "./api.js";
-import { destinationName, MEMBERS } from "./copies.js";
+import { destinationName, MEMBERS, usesMembers } from "./copies.js";
 import { badge, fill, h, problemBox, quiet } from "./dom.js";
-import { hasNetwork } from "./features.js";
 import { bytes, count, duration } from "./format.js";
 import { option } from "./forms.js";
 import { overview } from "./state.js";
@@ -26,7 +25,7 @@ function amounts({ name, newBytes, historyBytes, freeBytes, fits, seconds }, isC
  */
 export function destinationFields(to) {
   const stores = (overview.status.owner?.stores ?? []).filter((store) => !store.isReadOnly).map((store) => store.name);
-  const names = [...new Set([...stores, ...(hasNetwork() ? [MEMBERS] : []), ...to])];
+  const names = [...new Set([...stores, ...(usesMembers() ? [MEMBERS] : []), ...to])];
   const everywhere = option("Everywhere", "everywhere", { checked: !to.length }, "Also to disks, buckets and friends that you add later.");
   const places = names.map((name) => {
     const [label, figures] = [option(destinationName(name), "to", { value: name, checked: !to.length || to.includes(name) }), h("div.figures")];

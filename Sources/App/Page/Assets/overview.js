@@ -1,11 +1,10 @@
 // Is everything safe, and what is to be done?
 import { recentEvents, workCard } from "./activity.js";
 import { get } from "./api.js";
-import { copiesCard } from "./copies.js";
+import { copiesCard, usesMembers } from "./copies.js";
 import { button, show, start } from "./dialogs.js";
 import { addStoreButtons } from "./disks.js";
 import { address, advice, card, h, more, notice, quiet, row, table } from "./dom.js";
-import { hasNetwork } from "./features.js";
 import { audit, drill, findingLine, findingView, resume } from "./findings.js";
 import { bytes, count, date, destinationState, friendName } from "./format.js";
 import { icon } from "./icons.js";
@@ -13,6 +12,7 @@ import { changePassword, signInForm } from "./login.js";
 import { recoveryCard, showPhrase } from "./phrase.js";
 import { loadSettings } from "./saving.js";
 import { access, later, live, overview } from "./state.js";
+import { storeLink } from "./stores.js";
 
 /** The node has no notification channel. */
 let isSilent = false;
@@ -43,10 +43,13 @@ function summary() {
   const steps = nextSteps();
   const told = findings.filter((one) => one.severity > 0 && !(steps.length && one.name === "nothing_backed_up")).map(findingView);
   const pause = button("Pause for 2 hours", () => start("pause", { seconds: 7200 }, "background work is paused"));
+  const list = told.length + steps.length > 0 && h("section.card", { "aria-label": "Findings" }, h("ul.list.findings", {}, told, steps));
+  // Mere notes must not push the table out of sight.
+  const isUrgent = !owner?.snapshots || findings.some((one) => one.severity > 1);
   return [
     h(`section.hero.${tone}`, {}, icon(tone), h("div", {}, h("h1", { tabindex: -1 }, headline),
       access.isSignedIn && owner && owner.snapshots > 0 && row(audit(), drill(), owner.hold?.until ? resume() : pause))),
-    told.length + steps.length > 0 && h("section.card", { "aria-label": "Findings" }, h("ul.list.findings", {}, told, steps)),
+    isUrgent ? [list, copiesCard()] : [copiesCard(), list],
   ];
 }
 
@@ -57,11 +60,11 @@ function figures() {
   const tile = (view, title, figure, text) => h("a.card.tile", { href: address(view) }, h("span.quiet", {}, title), h("b", {}, figure), h("span.quiet", {}, text));
   const offline = friends.filter((friend) => friend.silentSeconds !== undefined).length;
   // The tables above say all that there is to say of stores alone.
-  if (!hasNetwork() && owner?.copies) return null;
+  if (!usesMembers() && owner?.copies) return null;
   return h("div.tiles", {},
     owner && tile("backups", "Your backups", bytes(owner.sealedBytes), `${count(owner.snapshots, "snapshot")}, ${count(owner.sets.length, "set")}`),
-    hasNetwork() && tile("friends", "Members", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
-    hasNetwork() && holder && tile("friends", "Stored for members", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
+    usesMembers() && tile("friends", "Members", String(friends.length), offline ? `${offline} offline` : friends.length ? "none reported offline" : "none yet"),
+    usesMembers() && holder && tile("friends", "Stored for members", bytes(holder.storedBytes), `room for ${bytes(holder.freeBytes)} more`),
     holder?.bucket && tile("friends", "Bucket reads this month", bytes(holder.bucket.auditedBytes + holder.bucket.scrubbedBytes),
       `audits and scrubs of ${holder.bucket.address}${holder.bucket.limitBytes ? `; limit ${bytes(holder.bucket.limitBytes)}` : ""}`));
 }
@@ -82,8 +85,8 @@ function storeState({ state, destination, problem, isCurrent, isReadOnly, curren
 /** @type {() => Child} */
 function ownStores() {
   const stores = overview.status.owner?.stores;
-  return stores && card("Your disks and buckets", table(["Store", "Place", "Size", "State"],
-    stores.map((store) => [store.name, store.place, bytes(store.sealedBytes), storeState(store)])));
+  return stores && card("Your disks and buckets", table(["Store", "Place", "Size", "Free", "State"], stores.map((store) => [
+    access.isSignedIn ? storeLink(store) : store.name, store.place, bytes(store.sealedBytes), store.space ? bytes(store.space.freeBytes) : "not known", storeState(store)])));
 }
 
 /** @type {(lost: string) => Promise<Child>} */
@@ -125,5 +128,5 @@ function whatIf() {
 /** @type {LoadingView} */
 export async function overviewView() {
   isSilent = access.isSignedIn && (await loadSettings().catch(() => null))?.channels.length === 0;
-  return [live(() => [summary(), workCard(), copiesCard(), ownStores(), figures(), recoveryCard(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
+  return [live(() => [summary(), workCard(), ownStores(), figures(), recoveryCard(), whatIf()]), access.isSignedIn ? recentEvents() : card("Sign in", signInForm())];
 }

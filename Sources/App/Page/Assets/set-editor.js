@@ -159,7 +159,7 @@ export async function setEditor(query) {
     flag("From a btrfs snapshot", "btrfs_snapshot", "Freezes the folders for each backup, so that files that are in use fit together."),
     flag("Ignore inode numbers", "ignore_inode", "For pools such as mergerfs, where they change although the files do not."));
   reading.toggleAttribute("open", ["btrfs_snapshot", "ignore_inode"].some(shown));
-  const nameField = input("Name", "name", { required: true, value: set?.name }, set && "Its snapshots get the new name too.");
+  const nameField = input("Name", "name", { required: true, value: set?.name }, set && "A renamed set keeps its snapshots.");
   const destinations = destinationFields(old.to ?? []);
   // Hidden fields keep their values, so a set that returns to the members has its redundancy still.
   const redundancy = card("Redundancy", redundancyFields(old));

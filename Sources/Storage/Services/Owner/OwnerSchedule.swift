@@ -157,6 +157,9 @@ package actor OwnerSchedule {
             PeriodicTask("scheduled healing", title: "a scheduled repair", every: Self.tick) { _ in
                 try await self.heal()
             },
+            PeriodicTask("skipped backups", title: "the record of skipped backups", every: .seconds(60)) { _ in
+                try await self.owner.recordSkippedRuns()
+            },
             PeriodicTask("following of sets", title: "the update of a set's snapshots", every: Self.tick) {
                 guard !self.owner.context.hasNowhereToStore, try await !self.owner.awaitsSources() else { return }
                 try await self.owner.followSets(observer: $0)

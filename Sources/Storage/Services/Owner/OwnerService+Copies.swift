@@ -18,7 +18,7 @@ extension OwnerService {
         let places = CopyPlace.all(in: context)
         var rows: [SetCopies] = []
         for set in all {
-            let own = snapshots.filter { $0.notes.set == set.name }
+            let own = snapshots.filter(set.owns)
             let found = try await survey.copies(of: own, set: set.name, at: places.filter { $0.isWithin(set.reach) })
             let cells = places.map { cell(of: set, at: $0, newest: own.last, found, status) }
             var offSiteAt = cells.filter(\.survivesSiteLoss).compactMap(\.snapshotAt).max()
@@ -39,7 +39,8 @@ extension OwnerService {
         let item = status.recoverability?.item(ofSet: set.name)
         cell.lackingBytes = found.lacking[place].flatMap { $0 > 0 ? $0 : nil }
         guard let copy = found.copies[place] else {
-            cell.state = item?.isUnchecked == true || status.unlearntSnapshots > 0 ? .unchecked : .missing
+            let isSearching = status.unlearntSnapshots > 0 || status.awaitedSources != nil
+            cell.state = isSearching || item?.isUnchecked == true ? .unchecked : .missing
             return cell
         }
         let now = context.time.now

@@ -35,7 +35,7 @@ extension OwnerService {
     }
 
     private func destinations(of report: BackupReport, _ set: BackupSet) async throws -> [BackupRun.Destination] {
-        let own = try await context.catalog.snapshots().filter { $0.notes.set == set.name }
+        let own = try await context.catalog.snapshots().filter(set.owns)
         let places = CopyPlace.all(in: context).filter { $0.isWithin(set.reach) }
         let copies = try await CopySurvey(context, memory: copyMemory).copies(of: own, set: set.name, at: places).copies
         return places.map { place in
@@ -58,12 +58,10 @@ extension OwnerService {
         guard context.time.uptime - startedAt >= Self.skipTime else { return }
         for set in sets.all where !set.isSuspended && !sets.isRunning(set) {
             let stores = context.stores.all.filter { set.reach.includes(store: $0.id) }
-            guard let schedule = set.schedule, context.settings.isAlone || !set.reach.includesMembers,
-                !stores.isEmpty, stores.allSatisfy({ $0.writable == nil })
-            else { continue }
-            let newest = try await context.catalog.snapshots().last { $0.notes.set == set.name }
+            guard let schedule = set.schedule, !stores.isEmpty, context.hasNowhereToStore(set.reach) else { continue }
+            let newest = try await context.catalog.snapshots().last(where: set.owns)
             var due = newest.map { schedule.next(after: $0.createdAt) } ?? now.advanced(by: .zero - Self.skipTime)
-            if let last = runLog.runs(of: set.name).last {
+            if let last = runLog.runs(of: set).last {
                 due = max(due, schedule.next(after: Timestamp(milliseconds: last.startedAt)))
             }
             guard now.since(due) >= Self.skipTime else {

@@ -27,17 +27,9 @@ package final class RunLog: Sendable {
         entries = Mutex(file?.readOrDiscard() ?? [])
     }
 
-    /// The oldest first. They follow the set's snapshots through a change of its name.
-    /// - Parameter own: the ids of those snapshots.
-    func runs(of set: String, with own: Set<String> = []) -> [BackupRun] {
-        entries.withLock { entries in
-            // Under a former name, only the runs up to the last such snapshot were this set's.
-            var ends = [set: entries.count]
-            for (index, entry) in entries.enumerated() where entry.set != set {
-                if entry.run.snapshot.map(own.contains) == true { ends[entry.set] = index }
-            }
-            return entries.enumerated().filter { $0 <= ends[$1.set] ?? -1 }.map(\.element.run)
-        }
+    /// The oldest first, also those under its former names.
+    func runs(of set: BackupSet) -> [BackupRun] {
+        entries.withLock { $0.filter { $0.set == set.name || set.formerNames.contains($0.set) }.map(\.run) }
     }
 
     func record(_ run: BackupRun, of set: String) throws(Failure) {

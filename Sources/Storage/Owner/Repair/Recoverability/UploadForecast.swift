@@ -28,7 +28,8 @@ package struct UploadForecast: Sendable, Equatable {
             let free = table.freeAtPeers
             if !free.isEmpty {
                 freeBytes = Int64(min(free.reduce(0) { $0 + Double($1) }, 1e18))
-                let isEnough = table.fitsAtPeers(new + history, with: settings)
+                let isEnough = table.fitsAtPeers(
+                    new + Int64(Double(history) * Double(settings.copies) / max(factor, 1)), with: settings)
                 // Members that did not answer may have the rest, or not.
                 fits = isEnough && free.count < settings.owedByPeers ? nil : isEnough
             }
@@ -37,7 +38,8 @@ package struct UploadForecast: Sendable, Equatable {
             limits = [context.limits.up.rate(), settings.up?.rate()]
         }
         newBytes = Int64(min(Double(new) * factor, 1e18))
-        historyBytes = Int64(min(Double(history) * factor, 1e18))
+        // What only stores had is not erasure-coded, so the members get it as full replicas.
+        historyBytes = history * Int64(place == .members ? settings.copies : 1)
         let rate = ([speed] + limits).compactMap(\.self).min()
         if let rate, rate > 0 { seconds = Double(newBytes + historyBytes) / rate }
     }

@@ -13,9 +13,9 @@ package struct BackupRunsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [BackupRun] {
         let owner = try node.owner()
-        let name = try owner.sets.named(set).name
-        let own = try await owner.context.catalog.snapshots().filter { $0.notes.set == name }
-        let recorded = owner.runLog.runs(of: name, with: Set(own.map(\.id.description)))
+        let set = try owner.sets.named(set)
+        let own = try await owner.context.catalog.snapshots().filter(set.owns)
+        let recorded = owner.runLog.runs(of: set)
         let known = Set(recorded.compactMap(\.snapshot))
         let others = own.suffix(RunLog.perSetMax).filter { !known.contains($0.id.description) }.map(BackupRun.init)
         return Array((others + recorded).sorted { $0.startedAt < $1.startedAt }.suffix(RunLog.perSetMax))

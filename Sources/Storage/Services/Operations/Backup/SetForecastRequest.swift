@@ -60,14 +60,15 @@ package struct SetForecastRequest: Operation {
             source = try await Estimate(context, tree: task.view(of: owner.tree)) { _ in }.run(task, within: limit)
         }
         let snapshots = try await context.catalog.snapshots()
-        let own = snapshots.filter { $0.notes.set == set }
+        let known = owner.sets.current(draft) ?? draft
+        let own = snapshots.filter(known.owns)
         let places = CopyPlace.all(in: owner.context)
         let history = try await UploadForecast.lacking(
             of: own, at: places, until: context.time.uptime + limit, in: context)
         let isNewVault = owner.sets.current(draft).map { $0.vault != vault } ?? (vault != KeyRing.usual)
         let destinations = places.map { place in
             // A file that another backup has read is unchanged, and still new to a place that it did not go to.
-            let isShared = snapshots.allSatisfy { $0.notes.set == set || place.isWithin($0.notes.reach) }
+            let isShared = snapshots.allSatisfy { known.owns($0) || place.isWithin($0.notes.reach) }
             let unseen = isNewVault ? source.bytes : isShared ? 0 : source.bytes - (own.last?.bytes ?? 0)
             let forecast = UploadForecast(
                 at: place, new: max(source.changedBytes, unseen), history: history.bytes[place] ?? 0, in: context)
