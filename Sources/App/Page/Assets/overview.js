@@ -85,8 +85,9 @@ function storeState({ state, destination, problem, isCurrent, isReadOnly, curren
 /** @type {() => Child} */
 function ownStores() {
   const stores = overview.status.owner?.stores;
-  return stores && card("Your disks and buckets", table(["Store", "Place", "Size", "Free", "State"], stores.map((store) => [
-    access.isSignedIn ? storeLink(store) : store.name, store.place, bytes(store.sealedBytes), store.space ? bytes(store.space.freeBytes) : "not known", storeState(store)])));
+  return stores && card("Your disks and buckets", table(["Store", "Place", "Size", "Free", "State", ""], stores.map((store) => [
+    store.name, store.place, bytes(store.sealedBytes), store.space ? bytes(store.space.freeBytes) : "not known", storeState(store),
+    access.isSignedIn && storeLink(store)])));
 }
 
 /** @type {(lost: string) => Promise<Child>} */
