@@ -23,6 +23,7 @@ sys.dont_write_bytecode = True
 sys.path += [str(Path(__file__).resolve().parents[1] / name) for name in ("Interop", "Browser", "../scripts/lib")]
 import all_sources
 import break_in
+import chosen
 import clusters
 import damaged_disk
 import database_releases
@@ -85,7 +86,7 @@ from story import PATIENCE, Skipped, transcript
 STORIES = {
     "lifetime": lifetime.short_form,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
-    "store-states": store_states.story, "member-disk": member_disk.story,
+    "store-states": store_states.story, "member-disk": member_disk.story, "chosen": chosen.story,
     **all_sources.STORIES, **old_phrase.STORIES,
     **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES, **disk_life.STORIES,
@@ -117,7 +118,7 @@ SHORT_FORM = [
     "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
     "restore-helper", "places", "undo", "one-port", "broker-crash",
     "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "disk-life", "rejoin-wizard",
-    "plugged-disks", "disk-in-browser",
+    "plugged-disks", "disk-in-browser", "chosen",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77

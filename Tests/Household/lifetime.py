@@ -229,6 +229,25 @@ def videos_are_erasure_coded(home):
     expect(owner["chunks"] - owner["chunksInPieces"] > CHUNKS, "the other sets are replicated")
 
 
+def a_new_video_stays_at_home(home):
+    def at_friends():
+        return sum(holder["sealedBytes"] for holder in home.status()["owner"]["holders"])
+
+    before = at_friends()
+    home.nas.sudo("quloud sets edit videos --to usb --to cloud")
+    home.nas.path(f"{files.SETS['videos']}/private.mkv").write_bytes(os.urandom(2 * files.MB))
+    home.nas.sudo("quloud backup videos")
+    home.await_green()
+    expect(0 <= at_friends() - before < files.MB, "the friends keep the old videos, and do not get the new one")
+
+
+def the_videos_go_everywhere_again(home):
+    """The recovery from the friends alone shows that they got the new one."""
+    home.nas.sudo("quloud sets edit videos --to @everywhere")
+    until("every snapshot goes everywhere", lambda: [one for one in home.snapshots("videos") if "to" in one])
+    home.await_green()
+
+
 def the_last_nights_pass(home):
     home.nights_pass(home.size.nights - len(home.history))
     home.await_green()
@@ -397,7 +416,9 @@ EVENTS = [
     the_disk_is_emptied_by_mistake,
     ada_joins_three_friends,
     videos_are_erasure_coded,
+    a_new_video_stays_at_home,
     the_last_nights_pass,
+    the_videos_go_everywhere_again,
     the_newest_documents_restore_without_reading_bundles_again,
     every_destination_passes_a_rehearsal,
     the_machine_is_recovered_from_the_friends_alone,

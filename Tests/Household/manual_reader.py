@@ -27,6 +27,7 @@ NOT_READ = {
     "a database server or btrfs; the story sources has its own lines": {
         "databases": ["PostgreSQL and MariaDB", "btrfs"]},
     "a damaged disk; the story disk-damaged has its own lines": {"disks-and-buckets": ["When a store damages data"]},
+    "a disk beside the friends; the story chosen has its own lines": {"backup": ["Choose where a set goes"]},
     "ZFS or LVM": {"databases": ["ZFS and LVM"]},
     "an S3 server; the bucket stories have their own lines": {
         "disks-and-buckets": ["Add a bucket", "Protect a store from ransomware", "Convert a bucket node"]},

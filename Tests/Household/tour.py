@@ -381,6 +381,10 @@ class Tour:
         expect(len(tagged) > 1 and {snapshot["set"] for snapshot in tagged.values()} == {"tax papers"}
                and not self._snapshots("documents --tag yearly"), f"both the set and the tag must match: {tagged}")
         self.sudo("quloud forget 'tax papers' --keep-last 1")
+        self.sudo("quloud sets suspend 'tax papers'").says("suspended the backup set")
+        self.sudo("quloud sets resume 'tax papers'")
+        self.sudo("quloud sets rename 'tax papers' taxes")
+        self.sudo("quloud sets rename taxes 'tax papers'")
         self.sudo("quloud sets remove 'tax papers'").says("configuration reloaded")
         expect([one["name"] for one in self.json("quloud sets")] == ["documents", "shop"], "only that set is gone")
         left = self._snapshots().keys()

@@ -87,6 +87,15 @@ import Testing
             #expect(report.headCopies == 2)
             return nil
         },
+        FollowSetsRequest.name: { home, _, _ in
+            var renamed = BackupSet(name: "house", paths: ["/home"])
+            renamed.formerNames = ["home"]
+            home.sets = [renamed]
+            home.restart()
+            let changed = try await home.perform(FollowSetsRequest())
+            #expect(changed == 2)
+            return nil
+        },
         ApplyPolicyRequest.name: { home, _, _ in
             var rule = KeepRule()
             rule.last = 1

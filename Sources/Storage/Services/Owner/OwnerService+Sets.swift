@@ -8,7 +8,8 @@ extension OwnerService {
     /// Backs up a set with everything that belongs to it: its commands, and forgetting what its rule does not keep.
     func backUp(_ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit) async throws -> BackupReport
     {
-        try await tellingOfBackup(set.name) {
+        if context.policy.exportDisk != nil { try requireMembers(set.reach, of: set.name, to: "export it") }
+        return try await tellingOfBackup(set.name) {
             try await run(set, forcesReading: forcesReading, label: label, emit: emit)
         }
     }
@@ -17,7 +18,6 @@ extension OwnerService {
         _ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit
     ) async throws -> BackupReport {
         try await sets.running(set, time: context.time, explain: explain) {
-            if context.policy.exportDisk != nil { try requireMembers(set.reach, of: set.name, to: "export it") }
             var before: CommandReport?
             let start = context.time.now
             if !set.after.isEmpty { try sets.afterCommands.expect(set.name) }
