@@ -19,7 +19,9 @@ from pathlib import Path
 OWN, PACKAGED = Path("/etc/systemd/system"), Path("/usr/lib/systemd/system")
 APPLIED = {"What", "Where", "Type", "Options", "BindsTo", "Wants", "WantedBy", "PathExists", "StopWhenUnneeded",
            "User", "Group", "ExecStart", "ExecStopPost"}
-IGNORED = {"Description", "Documentation", "After", "Before", "X-Store", "StartLimitIntervalSec", "CollectMode"}
+IGNORED = {"Description", "Documentation", "After", "Before", "X-Store", "StartLimitIntervalSec", "CollectMode",
+           # No unit here has a failed state to reset.
+           "ExecStartPost"}
 
 
 def read(name):

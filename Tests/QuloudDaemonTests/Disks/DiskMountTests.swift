@@ -12,7 +12,7 @@ import Testing
         let device = #"dev-disk-by\x2duuid-0B1E\x2d77A0.device"#
         for line in [
             "BindsTo=\(device)", "WantedBy=\(device)", "Where=/mnt/quloud-0B1E-77A0", "Type=exfat",
-            "Options=nosuid,nodev,noexec,noatime,nofail,uid=997,gid=996,umask=077",
+            "Options=nosuid,nodev,noexec,noatime,nofail,uid=997,gid=996,dmask=077,fmask=177",
         ] { #expect(unit.contains("\n\(line)\n")) }
         #expect(!mount.unit(for: "usb", driver: "ext4", user: 997, group: 996).contains("uid=997"))
         #expect(mount.unitName == #"mnt-quloud\x2d0B1E\x2d77A0.mount"#)

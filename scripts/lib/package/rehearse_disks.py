@@ -57,6 +57,8 @@ def start_udev(machine: Machine) -> None:
         done
         systemctl mask systemd-udev-trigger.service
         systemctl restart systemd-udevd
+        # systemd does not listen to a udev that was not there at its start.
+        systemctl daemon-reexec
     """)
 
 
@@ -65,11 +67,14 @@ def is_plugged_and_ejected(machine: Machine, disk: Disk, name: str) -> None:
     disk.plug()
     machine.does(f"quloud stores add {name} {disk.device}")
     machine.does("quloud backup /etc/apt")
-    check("nosuid,nodev,noexec" in machine.does(f"findmnt --output OPTIONS {disk.point}"), f"{name} is mounted, and takes a backup")
+    check("nosuid,nodev" in machine.does(f"findmnt --output OPTIONS {disk.point}"), f"{name} is mounted, and takes a backup")
+    program = f"{disk.point}/true"
+    check("denied" in machine.does(f"cp /bin/true {program}; chmod +x {program}; {program}", status=None), "nothing on it can be run")
     machine.does(f"systemd-analyze verify --man=no $(systemctl show --property FragmentPath --value {disk.point})")
     busy = machine.does(f"cd {disk.point} && quloud stores eject {name}", status=1)
     check("do not unplug" in busy and disk.is_mounted, "while it is in use, it is not ejected")
     check("you can unplug it" in machine.does(f"quloud stores eject {name}") and not disk.is_mounted, "the service ejects it")
+    check("quloud" not in machine.does("systemctl --failed"), "the first attempt has left no failed unit")
     machine.does(f"systemctl daemon-reload && udevadm trigger --settle {disk.device} && ls {disk.point} && quloud stores")
     check(not disk.is_mounted, "neither a look, a reload nor an event mounts it again")
     disk.unplug()

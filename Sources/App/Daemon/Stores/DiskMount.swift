@@ -43,7 +43,8 @@ package struct DiskMount: Sendable, Equatable {
     /// - Parameter store: a name that `OwnStore.isName` accepts.
     func unit(for store: String, driver: String, user: UInt32, group: UInt32) -> String {
         let deviceUnit = Self.escaped(device) + ".device"
-        let owner = Self.ownerless.contains(driver) ? ",uid=\(user),gid=\(group),umask=077" : ""
+        // exfat-fuse ignores `noexec`, so no file gets the right to be executed.
+        let owner = Self.ownerless.contains(driver) ? ",uid=\(user),gid=\(group),dmask=077,fmask=177" : ""
         return """
             # `quloud stores add` wrote this file, and `quloud stores remove` deletes it.
             [Unit]
