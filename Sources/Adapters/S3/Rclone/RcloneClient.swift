@@ -37,6 +37,9 @@ final class RcloneClient: ObjectClient {
 
     init(_ line: RcloneLine) { self.line = line }
 
+    /// A pool's thread may hold the line until a command has exited, which would leave rclone's folder behind.
+    deinit { line.close() }
+
     var naming: (place: String, setting: String) { (line.address.description, "the remote and its path") }
 
     func get(_ key: String) async throws(BlobStoreError) -> [UInt8]? {

@@ -89,7 +89,9 @@ final class RcloneProcess: Sendable {
             let digits = said[host.upperBound...].prefix(while: \.isNumber)
             if digits.endIndex < said.endIndex, let port = UInt16(digits) { return port }
         }
-        let last = said.split(separator: "\n").last.map { " (\"\(RcloneFault.quote(String($0), hiding: secrets))\")" }
+        let lines = said.split(separator: "\n")
+        let telling = lines.first { $0.hasPrefix("panic") || $0.hasPrefix("Error") } ?? lines.last
+        let last = telling.map { " (\"\(RcloneFault.quote(String($0), hiding: secrets))\")" }
         throw Failure(.failed, "rclone did not start\(last ?? ""); it must be version 1.60 or later, and not a snap")
     }
 }

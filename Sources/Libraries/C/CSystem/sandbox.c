@@ -50,7 +50,8 @@ static int make_rules(const struct quloud_sandbox *sandbox) {
     if (rules < 0) return -1;
     if (allow(rules, 3, running) != 0 || allow_path(rules, ".", reading) != 0) return -1;
     if (allow_path(rules, sandbox->writable, changing & known) != 0) return -1;
-    // What is missing here stays forbidden.
+    // What is missing here stays forbidden. Debian's rclone does not start without /dev/null.
+    allow_path(rules, "/dev/null", LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE);
     for (const char *const *path = sandbox->readable; *path != NULL; path++) allow_path(rules, *path, running);
     return rules;
 }
