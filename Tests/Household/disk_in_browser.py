@@ -79,9 +79,13 @@ class Life:
         self.nas.path(path).write_bytes(self.files[path])
         self.nas.namespaces.shell("chown -R ada: /home/ada")
 
-    def _add_set(self, path, size, *choices):
+    def _add_set(self, path, size, is_for_members=True):
         self._write(path, size)
-        self._visit(self.nas, "Backups", "Add a set", "Add a folder", *Path(path).parent.parts[1:], "Choose", *choices, "Save")
+        self._visit(self.nas, "Backups", "Add a set", "Add a folder", *Path(path).parent.parts[1:], "Choose")
+        if not is_for_members:
+            # The first is the link in the menu.
+            self.user.press("Members", 1)
+        self.user.press("Save")
         self.user.sees(f"{Path(path).parent.name.lower()} Restorable")
 
     def the_owner_sets_up_a_disk_as_it_was_sold(self):
@@ -102,7 +106,7 @@ class Life:
         self.user.type("Invitation", invitation)
         self.user.press("Join")
         self._write_down_the_phrase()
-        self._add_set(FILM, 14 * MB, "Members")
+        self._add_set(FILM, 14 * MB, is_for_members=False)
         eventually("the friend has the letter", lambda: self._held_by_friend() > 300_000)
 
     def _held_by_friend(self):

@@ -1,9 +1,10 @@
 // Chooses the disk of a store: one that is mounted, or one that is plugged in and needs root's one command.
 import { get, pause } from "./api.js";
 import { button, copyable, show } from "./dialogs.js";
-import { fill, h, notice, problemBox, quiet, row } from "./dom.js";
+import { fill, h, notice, problemBox, quiet } from "./dom.js";
 import { bytes } from "./format.js";
 import { group, input, onlyIf, option } from "./forms.js";
+import { icon } from "./icons.js";
 
 /**
  * @typedef {object} Purpose
@@ -81,19 +82,21 @@ export function diskChooser({ isForRecovery, wanted, stores = () => [], name = (
     const known = stores().find((store) => store.uuid && store.uuid === disk.uuid);
     const facts = [bytes(disk.totalBytes), (FILE_SYSTEMS[disk.fileSystem] ?? disk.fileSystem) || "no file system", disk.label && disk.model, disk.device, known && `your store ${known.name}`];
     const use = button("Use this disk", () => showCommand(disk, known?.name ?? name(), command), { "aria-label": `Use ${titleOf(disk)}` });
-    return h("li.setting", {}, h("span", {}, titleOf(disk)), h("div.quiet", {}, facts.filter(Boolean).join(", ")), row(use));
+    return h("li", {}, icon("backups"), h("div", {}, h("b", {}, titleOf(disk)), h("p.help", {}, facts.filter(Boolean).join(", "))), use);
   };
 
   /** @type {(plugged: PluggedDisk[], fresh?: string) => Promise<void>} */
   const draw = async (plugged, fresh) => {
     const disks = (/** @type {Disk[]} */ (await get("disks"))).filter((disk) => !disk.isSystem);
     const likely = disks.find((disk) => (isForRecovery ? disk.store && disk.store === (wanted ?? disk.store) : !isReady && !disk.store && plugged.some((one) => one.name && one.mountedOn === disk.path)));
-    const choice = fresh ?? chosen()?.value ?? likely?.path;
+    // "Another folder" is preselected while there is no disk, and gives way to the first one.
+    const isTyping = Boolean(folder.querySelector("input")?.value);
+    const choice = fresh ?? (chosen()?.value !== "other" || isTyping ? chosen()?.value : undefined) ?? likely?.path;
     const mounted = disks.map((disk) => mountedLine(disk, plugged.find((one) => one.mountedOn === disk.path), choice)).filter(Boolean);
     const waiting = plugged.filter((one) => !disks.some((disk) => disk.path === one.mountedOn));
     const isEmpty = !mounted.length && !waiting.length;
     fill(list, isEmpty && notice("note", "No other disk was found. Plug one in, or name the folder where it is mounted."),
-      waiting.length > 0 && group("Plugged in", h("ul.list", {}, waiting.map(pluggedLine))),
+      waiting.length > 0 && group("Plugged in", h("ul.list.paths", {}, waiting.map(pluggedLine))),
       group(waiting.length ? "Mounted" : "Disk", mounted, option("Another folder", "disk", { type: "radio", value: "other", checked: choice === "other" || (isEmpty && !choice), required: true })));
     box.dispatchEvent(new Event("change", { bubbles: true }));
   };

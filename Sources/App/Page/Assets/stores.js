@@ -164,7 +164,7 @@ async function remove({ name }) {
     option(loss ? "Remove it although that data has no other copy" : "Also if the other copies cannot be reached now", "isForced", { required: Boolean(loss) }),
   ], "Remove", (answers) => act("stores/remove", { name, isForced: answers.has("isForced") }));
   await loadOverview();
-  if (loss) await showOutcome("Removed", outcome);
+  if (outcome.text.trim().includes("\n")) await showOutcome("Removed", outcome);
   else toast(`store ${name} was removed`);
   location.hash = address("settings");
 }
