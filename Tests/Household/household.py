@@ -53,6 +53,7 @@ import old_phrase
 import outages
 import outsiders
 import own_buckets
+import own_remotes
 import own_stores
 import places
 import plugged_disks
@@ -88,7 +89,7 @@ STORIES = {
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     "store-states": store_states.story, "member-disk": member_disk.story, "chosen": chosen.story,
     **all_sources.STORIES, **old_phrase.STORIES,
-    **own_stores.STORIES, **own_buckets.STORIES, **routers.STORIES, **poor_paths.STORIES,
+    **own_stores.STORIES, **own_buckets.STORIES, **own_remotes.STORIES, **routers.STORIES, **poor_paths.STORIES,
     **full_stores.STORIES, **extensions.STORIES, **identities.STORIES, **quotas.STORIES, **disk_life.STORIES,
     **outsiders.STORIES, "linked-room": linked_room.story,
     "job-faults": job_faults.story, "host-off": outages.host_off, "delegate": delegate.story, "cuts": outages.cuts,
@@ -115,7 +116,7 @@ SHORT_FORM = [
     "lifetime", "outsiders",
     "store-states", "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
     "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
-    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "web-restore", "sources",
+    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "own-remote", "web-restore", "sources",
     "restore-helper", "places", "undo", "one-port", "broker-crash",
     "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "disk-life", "rejoin-wizard",
     "plugged-disks", "disk-in-browser", "chosen",

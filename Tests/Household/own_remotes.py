@@ -10,13 +10,15 @@ from pathlib import Path
 import manual
 import readme
 from machine import RCLONE
-from own_stores import FOLDERS, catches_up, change, expect_restored, findings, new_machine, recover, stores
+from own_stores import FOLDERS, catches_up, change, expect_restored, findings, new_machine, stores
 from remote_servers import PASSWORD, SERVERS, obscured
 from story import Skipped, eventually, expect
 from user import User
 
 CONFIGURATION = "~/.config/rclone/rclone.conf"
 PLACE = "rclone:box:backups/nas"
+# As sudo sets it, so that the command finds ada's configuration.
+AS_ADA = "env SUDO_USER=ada "
 
 
 class Remote:
@@ -46,6 +48,10 @@ class Remote:
         return sorted(self.store.glob("??/*"), key=lambda pack: pack.stat().st_size)
 
 
+def recover(machine, source, words, status=0):
+    return machine.sudo(f"{AS_ADA}quloud recover --from {source} --words-file -", status, " ".join(words))
+
+
 def rclones():
     """The story has a process namespace of its own."""
     found = []
@@ -73,12 +79,12 @@ def story(kind, internet, is_current=False, is_long=True):
     def wrong_settings_change_nothing():
         def refused(configuration, status):
             nas.write("~/wrong.conf", configuration)
-            return nas.sudo(f"{add} --credentials wrong.conf", status)
+            return nas.sudo(f"{AS_ADA}{add} --credentials wrong.conf", status)
 
         nas.namespaces.shell("mount --bind /dev/null /usr/bin/rclone")
-        nas.sudo(add, 10).says("sudo apt install rclone")
+        nas.sudo(AS_ADA + add, 10).says("sudo apt install rclone")
         nas.namespaces.shell("umount /usr/bin/rclone")
-        nas.sudo("quloud stores add box rclone:bx:nas", 10).says("no remote named bx, only box, other")
+        nas.sudo(AS_ADA + "quloud stores add box rclone:bx:nas", 10).says("no remote named bx, only box, other")
         refused("RCLONE_ENCRYPT_V0:\nabc\n", 2).says("is encrypted")
         wrong = re.sub("pass = .*", f"pass = {obscured('wrong')}", remote.section) if kind == "webdav" else \
             remote.section.replace("user = ", "user = x")
@@ -88,7 +94,7 @@ def story(kind, internet, is_current=False, is_long=True):
     def one_command_adds_the_remote():
         expect(f"sudo {add}" in manual.commands("docs/disks-and-buckets.md", "Add an SFTP server or a cloud drive"),
                "the manual has this command")
-        nas.sudo(add).says("created store box")
+        nas.sudo(AS_ADA + add).says("created store box")
         expect(not stores(nas)["box"]["isOffSite"], "a server on loopback is not off site")
         nas.path(CONFIGURATION).unlink()
         nas.sudo(backup).says("box is up to date")
