@@ -203,7 +203,7 @@ struct ChunkDownload<Value: Sendable> {
             chunk: chunk.id,
             attempts: ((pieces?.attempts ?? []) + attempts + absent.map(\.absence)).filter { seen.insert($0).inserted },
             metDamage: metDamage || pieces?.metDamage == true, hint: hints.first,
-            isLost: absent.isEmpty && (pieces?.isLost ?? (replicas?.isEmpty == false)) && isBeyondWaiting)
+            isLost: absent.isEmpty && pieces?.isLost != false && isBeyondWaiting)
     }
 
     /// A reader's catalog says nothing of who has the chunk.

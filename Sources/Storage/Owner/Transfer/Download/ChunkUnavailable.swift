@@ -19,8 +19,8 @@ extension ChunkUnavailable: ExplainedError {
         return Failure(
             .failed, "cannot fetch chunk \(chunk.short): \(reasons)",
             hint: isLost
-                ? "no current holder or store has this data, so it is lost unless a former one comes back with it; try "
-                    + "another snapshot, or run `quloud repair`, which uploads it again if its file is still unchanged"
+                ? "no current holder or store is known to have this data; unless `quloud status` shows one as "
+                    + "missing, try another snapshot, or `quloud repair` if the file is still there unchanged"
                 : hint ?? "\(Wording.connectAll) and try again; `quloud status` shows which are missing")
     }
 }
