@@ -1,5 +1,8 @@
 """Poor lines and paths for links without BBR, a cluster's routes and a bucket; and a cluster whose LAN changes."""
 
+import json
+import subprocess
+import sys
 import time
 from contextlib import contextmanager
 
@@ -11,15 +14,27 @@ import three_hosts
 from machine import Machine
 from network import BROKER_PORT
 from own_buckets import Cloud
-from peers import MB, add_member, await_path, back_up, household, sparing
+from peers import MB, Films, add_member, await_path, back_up, household, sparing
 from routers import LOSS, YEAR, restart, route, set_clock
 from s3_servers import BUCKET, CREDENTIALS, REGION, Garage
-from story import eventually, expect
+from story import eventually, expect, transcript
 from three_hosts import await_whole, findings
 
 ROUTE_PORT = 4224
 LARGE_PACKETS = "meta length gt 1324"
 FORGETS_AFTER = 30
+# Prints the milliseconds of an ICMP echo ten times a second, since ping may not be installed.
+PING = """
+import select, socket, struct, sys, time
+line, due = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), 0
+while True:
+    if (now := time.monotonic()) >= due:
+        body, due = struct.pack("!4xd", now), now + 0.1
+        checksum = 0xFFFF - (0x800 + sum(struct.unpack("!6H", body))) % 0xFFFF
+        line.sendto(struct.pack("!BBH", 8, 0, checksum) + body, (sys.argv[1], 0))
+    if select.select([line], [], [], due - now)[0] and (reply := line.recv(1500))[20] == 0:
+        print((time.monotonic() - struct.unpack("!d", reply[28:36])[0]) * 1000)
+"""
 
 
 def send_single_packets(internet):
@@ -129,7 +144,7 @@ def routes(internet):
     yield a_host_may_boot_with_a_wrong_clock
 
 
-def bucket(internet):
+def with_bucket(internet):
     """Garage runs in another household, behind a TLS proxy."""
     cloud, provider, nas = Cloud(internet, Garage), Machine(household(internet), "provider"), Machine(household(internet), "nas")
     cloud.serve(provider)
@@ -138,6 +153,11 @@ def bucket(internet):
     certificate = servers.start_tls_proxy(provider, "s3.example", cloud.server.ports[0])
     with nas.path("/etc/ssl/certs/ca-certificates.crt").open("a") as authorities:
         authorities.write(certificate)
+    return cloud, provider, nas
+
+
+def bucket(internet):
+    cloud, provider, nas = with_bucket(internet)
     nas.home.forget_after(FORGETS_AFTER)
     send_single_packets(internet)
     nas.write("~/key.txt", CREDENTIALS)
@@ -221,4 +241,64 @@ def cluster_lan(internet):
     yield the_cluster_outlives_a_new_router_without_avahi
 
 
-STORIES = {"without-bbr": without_bbr, "route-paths": routes, "bucket-paths": bucket, "cluster-lan": cluster_lan}
+def under_load(owner, pinger, target, size):
+    """Backs up. Returns the milliseconds that this adds to nine pings of ten, and the seconds without progress."""
+    films = Films.write(owner, size)
+    ping = [*pinger.namespaces.enter, sys.executable, "-uc", PING, target.home.public]
+    with subprocess.Popen(ping, stdout=subprocess.PIPE, text=True) as pinging:
+        time.sleep(0.5)
+        began = time.monotonic()
+        printed = owner.sudo(f"quloud backup {films.folder} --progress json").text
+        took = time.monotonic() - began
+        pinging.terminate()
+        times = sorted(map(float, pinging.stdout.read().split()))
+    shown = [json.loads(line)["bytes"] for line in printed.splitlines() if '"progress"' in line]
+    still = max(shown.count(done) for done in shown if done < size)
+    transcript(f"{size * 8 / 1e6 / took:.2f} Mbit/s; ping {times[0]:.0f} ms idle, {times[len(times) // 2]:.0f} median, "
+               f"{times[len(times) * 9 // 10]:.0f} at 90 %; {still} s without progress")
+    return times[len(times) * 9 // 10] - times[0], still
+
+
+def slow_uploads(internet):
+    """Routers that buffer a second, and no direct links."""
+    hub = peers.found(internet)
+    cloud, provider, nas = with_bucket(internet)
+    attic, garden = Machine(household(internet), "attic"), Machine(household(internet), "garden")
+    for member in attic, garden:
+        peers.join(hub, member, 1)
+        member.sudo("quloud config set links.enabled false")
+        readme.start(member)
+    nas.write("~/key.txt", CREDENTIALS)
+    nas.sudo("quloud init")
+    readme.start(nas)
+    nas.sudo(f"quloud stores add cloud s3://{BUCKET}/nas --endpoint https://s3.example --region {REGION} --credentials key.txt")
+    send_single_packets(internet)
+
+    def expect_usable(owner, sender, target):
+        for machine in attic, hub, nas:
+            machine.home.shape(10 if machine is sender else 50, 50, 1000)
+        delay, _ = under_load(owner, sender, target, 20 * MB)
+        expect(delay < 150, f"the backup adds {delay:.0f} ms to a ping")
+
+    def a_relayed_upload_leaves_the_owners_line_usable():
+        expect_usable(attic, attic, provider)
+
+    def it_leaves_the_hosts_line_usable():
+        expect_usable(attic, hub, provider)
+
+    def so_does_an_upload_to_a_bucket():
+        expect_usable(nas, nas, garden)
+
+    def progress_moves_on_a_slow_line():
+        nas.home.shape(0.5, 50, 1000)
+        _, still = under_load(nas, nas, garden, 2 * MB)
+        expect(still < 12, f"progress stands still for {still} s")
+
+    yield a_relayed_upload_leaves_the_owners_line_usable
+    yield it_leaves_the_hosts_line_usable
+    yield so_does_an_upload_to_a_bucket
+    yield progress_moves_on_a_slow_line
+    cloud.stop()
+
+
+STORIES = {"slow-uploads": slow_uploads, "without-bbr": without_bbr, "route-paths": routes, "bucket-paths": bucket, "cluster-lan": cluster_lan}

@@ -173,12 +173,30 @@ def story(internet):
         eventually("it is told", lambda: "expelled" in kiosk.sudo("quloud status", None).text)
         expect(facts(hub)["door"]["count"] == 1, "its place is free")
 
+    def the_host_undoes_that():
+        hub.sudo("quloud strangers readmit 0000", 10)
+        hub.sudo(f"quloud strangers readmit {peers.status(kiosk)['node'][:12]}")
+        kiosk.sudo("quloud reload")
+        eventually("it has its place again", lambda: facts(hub)["door"]["count"] == 2)
+        eventually("it is told", lambda: "expelled" not in kiosk.sudo("quloud status", None).text)
+
+    def a_new_member_takes_over_from_strangers():
+        def copies():
+            return peers.status(garden)["strangers"]["copies"]
+
+        add_member(hub, "attic", 1)
+        eventually("it has the replicas", lambda: garden.sudo("quloud repair", None) and copies()["withFriends"])
+        eventually("the strangers' are released", lambda: garden.sudo("quloud audit", None)
+                   and garden.sudo("quloud repair", None) and not copies()["withStrangers"])
+
     yield a_pseudonymous_owner_backs_up_audits_and_restores
     yield a_pseudonym_takes_no_other_role
     yield a_member_stores_with_strangers_only_by_choice
     yield nobody_learns_a_name_or_an_address
     yield the_phrase_and_the_link_recover_behind_a_closed_door
     yield the_host_expels_a_stranger
+    yield the_host_undoes_that
+    yield a_new_member_takes_over_from_strangers
 
 
 def limits(internet):
