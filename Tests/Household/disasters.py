@@ -5,7 +5,6 @@ import re
 from functools import partial
 
 import manual
-import missing_data
 import readme
 from machine import Machine
 from readme import CODE, first
@@ -102,4 +101,3 @@ def story(internet, is_host, instructions):
 STORIES = {f"lost-{kind}-{source}": partial(story, is_host=kind == "host", instructions=instructions)
            for kind in ("host", "member")
            for source, instructions in (("manual", from_manual), ("sheet", from_sheet), ("screen", from_screen))}
-STORIES["missing-data"] = missing_data.story

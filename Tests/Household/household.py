@@ -48,6 +48,7 @@ import manual_daily
 import manual_friends
 import manual_upkeep
 import member_disk
+import missing_data
 import mounts
 import old_phrase
 import outages
@@ -96,7 +97,7 @@ STORIES = {
     "web-ui": web_ui.story, "nat": links.nat, "questions": questions.story, "jobs": jobs.story,
     "service": service.story, "lan": links.lan, "programs": programs.story, **disasters.STORIES,
     "links-off": versions.links_off, "getting-started": getting_started.story, "ipv6": links.ipv6,
-    "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
+    "missing-data": missing_data.story, "mount": mounts.story, "poor-line": outages.poor_line, "port-mapping": discovery.port_mapping,
     "lan-discovery": discovery.lan_discovery, "previous-host": versions.previous_host,
     "previous-member": versions.previous_member, "previous-trustee": jobs.previous_trustee,
     "jobs-host-off": jobs.host_off, "broker-crash": outages.broker_crash,

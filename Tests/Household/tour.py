@@ -93,7 +93,7 @@ class Tour:
 
     def a_network_is_closed_to_strangers(self):
         self.sudo("quloud strangers").says("neither hosts")
-        for action in "open", "close", "off", "expel 0123abcd":
+        for action in "open", "close", "off", "expel 0123abcd", "readmit 0123abcd":
             self.sudo(f"quloud strangers {action}", 10).says("hub")
         self.sudo("quloud strangers offer 1GiB", 2).says("not open to strangers")
         self.sudo("quloud strangers store off")
