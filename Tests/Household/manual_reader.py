@@ -11,7 +11,8 @@ FOLLOWED = set()
 # Sections that other stories read and run.
 IN_OTHER_STORIES = {
     "databases": ["Restore a dump"],
-    "disks-and-buckets": ["Add an SFTP server or a cloud drive", "Add a disk", "Watch the space", "Make room", "Replace a disk"],
+    "disks-and-buckets": ["Add a disk", "Watch the space", "Make room", "Replace a disk",
+                          "Add an SFTP server or a cloud drive"],
     "friends": ["Add a friend"],
     "getting-started": ["With commands", "Check the first backup"],
     "install": ["Open the web UI"],

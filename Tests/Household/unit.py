@@ -86,8 +86,10 @@ def mount(*arguments):
 
 def change_root(service, unit):
     root = Path(service["RootDirectory"][-1])
-    # The second stage of this script runs in there.
-    for word in *words(service, "BindReadOnlyPaths"), "/proc", "/dev", __file__, unit:
+    # The second stage of this script runs in there, and a build that is not shipped needs the toolchain's libraries.
+    libraries = subprocess.run(["ldd", words(service, "ExecStart")[0]], capture_output=True, text=True, check=True).stdout
+    toolchain = {os.path.dirname(word) for word in libraries.split() if "/libswift" in word}
+    for word in *words(service, "BindReadOnlyPaths"), "/proc", "/dev", __file__, unit, *toolchain:
         source = Path(word.removeprefix("-"))
         target = root / source.relative_to("/")
         if word.startswith("-") and not source.exists():
