@@ -67,7 +67,9 @@ def one_disk(owner, household):
 def a_friend_for_one_set(owner, household):
     household.ada("config", "set", "broker.listen", household.broker)
     household.befriend("mira")
-    household.ada("backup", "documents")
+    for name, path in ("photos", "Pictures/new.jpg"), ("documents", "Documents/tax.pdf"):
+        (household.folder / "home" / path).write_bytes(os.urandom(400_000))
+        household.ada("backup", name)
     file = household.folder / "ada/node.toml"
     before = file.read_text()
     forecast = json.loads(household.ada("sets", "edit", "photos", "--to", "usb", "--to", "@members", "--dry-run", "--json"))

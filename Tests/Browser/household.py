@@ -101,11 +101,13 @@ class Household(Fleet):
     def add_disk(self, name, *options):
         """In memory, because a store on the disk of the files would not count."""
         self.disks[name] = Path(tempfile.mkdtemp(prefix=f"quloud-{name}-", dir="/dev/shm"))
-        self.ada("stores", "add", name, str(self.disks[name]), *options)
+        (self.folder / "mnt").mkdir(exist_ok=True)
+        (self.folder / "mnt" / name).symlink_to(self.disks[name])
+        self.ada("stores", "add", name, str(self.folder / "mnt" / name), *options)
 
     def carry_away(self, name):
         self.ada("stores", "eject", name)
-        shutil.rmtree(self.disks[name])
+        (self.folder / "mnt" / name).unlink()
 
     def stop_all(self):
         super().stop_all()

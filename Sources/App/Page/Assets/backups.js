@@ -8,7 +8,7 @@ import { address, badge, card, facts, fill, h, heading, more, problemBox, quiet,
 import { backUpButton } from "./findings.js";
 import { ago, bytes, count, date, relative } from "./format.js";
 import { emptyState, icon } from "./icons.js";
-import { failedFilesTable, runsCard } from "./runs.js";
+import { failedFilesTable, runsAndGrowth } from "./runs.js";
 import { access, afterJobs, later, live, overview, redraw } from "./state.js";
 
 /** @type {(set: SetState) => Safety | undefined} */
@@ -148,8 +148,7 @@ export function setView(query) {
       const all = await Promise.all([get("snapshots"), get("forgotten")]);
       const [own, gone] = all.map((list) => list.filter((one) => (name ? one.set === name : !sets().some((set) => set.name === one.set))));
       return [
-        name && current() && await runsCard(name, own),
-        name && own.length > 1 && card("Growth", growthChart(own)),
+        name && (current() ? await runsAndGrowth(name, own) : own.length > 1 && card("Growth", growthChart(own))),
         own.length ? card("History", history(own)) : emptyState("restore", "No snapshots yet", "Each backup adds one here."), forgotten(gone),
       ];
     }),

@@ -2,6 +2,8 @@
 import { h } from "./dom.js";
 import { bytes, count, date, day } from "./format.js";
 
+/** @typedef {{ createdAt: number, bytes: number }} Size */
+
 /** @type {(rows: string[], label: string) => HTMLElement} */
 export function qrCode(rows, label) {
   const d = rows.flatMap((line, y) => [...line].map((module, x) => (module === "1" ? `M${x} ${y}h1v1h-1z` : ""))).join("");
@@ -12,14 +14,14 @@ export function qrCode(rows, label) {
 
 /**
  * The size of each snapshot over time, from zero.
- * @type {(snapshots: Snapshot[]) => HTMLElement}
+ * @type {(snapshots: Size[]) => HTMLElement}
  */
 export function growthChart(snapshots) {
   const sorted = snapshots.toSorted((one, other) => one.createdAt - other.createdAt);
   const [first, last] = [sorted[0], sorted[sorted.length - 1]];
   const top = sorted.reduce((most, one) => Math.max(most, one.bytes), 1) * 1.15;
-  const x = (/** @type {Snapshot} */ one) => (100 * (one.createdAt - first.createdAt)) / (last.createdAt - first.createdAt || 1);
-  const y = (/** @type {Snapshot} */ one) => 100 - (100 * one.bytes) / top;
+  const x = (/** @type {Size} */ one) => (100 * (one.createdAt - first.createdAt)) / (last.createdAt - first.createdAt || 1);
+  const y = (/** @type {Size} */ one) => 100 - (100 * one.bytes) / top;
   const line = sorted.map((one, index) => `${index ? "L" : "M"}${x(one)} ${y(one)}`).join("");
   const dots = sorted.length > 60 ? [] : sorted.map((one) =>
     h("path.dot", { d: `M${x(one)} ${y(one)}h0` }, h("title", {}, `${date(one.createdAt)}: ${bytes(one.bytes)}`)));

@@ -65,7 +65,7 @@ function proofText({ provedAt, provedShare, lastProofAt }) {
   if (provedShare === undefined) return "Proofs not counted yet";
   if (lastProofAt === undefined) return "Not proved yet";
   const percent = Math.floor(provedShare * 100);
-  return `${percent || "Under 1"}\u00a0% proved, last ${ago(lastProofAt, overview.now)}`;
+  return `${percent || "Under 1"}\u00a0% proved as of ${ago(lastProofAt, overview.now)}`;
 }
 
 /** @type {(tone: Tone | "none", title: Child, ...lines: Child[]) => HTMLElement} */
@@ -100,7 +100,7 @@ function fireCell({ offSiteAt, destinations }, set) {
   const sources = destinations.filter((copy) => copy.survivesSiteLoss && copy.snapshotAt === offSiteAt);
   const isSound = !set.isSuspended && sources.some((copy) => copy.state === "current" && !copy.doubt);
   const names = sources.map((copy) => destinationName(copy.destination)).join(", ");
-  return cell(isSound ? "good" : "note", "Survives", `As of ${ago(offSiteAt, overview.now)}`, names && `From ${names}`);
+  return cell(isSound ? "good" : "note", "Survives", `As of ${ago(offSiteAt, overview.now)}`, `From ${names || "former or several destinations"}`);
 }
 
 /** @type {(destination: string) => Child} */
@@ -111,7 +111,7 @@ function destinationLink(destination) {
 
 /** @type {(copies: SetCopies, set: SetState) => HTMLElement} */
 function setRow(copies, set) {
-  const state = set.isRunning ? badge("note", "Running") : set.problem ? badge("attention", "Last run failed") : set.isSuspended && badge("note", "Suspended");
+  const state = set.isRunning ? badge("note", "Running") : set.problem ? badge("attention", "Failed") : set.isSuspended && badge("note", "Suspended");
   /** @type {(label: Child, content: Child) => HTMLElement} */
   const labelled = (label, content) => h("td", {}, h("div.where", {}, label), content);
   return h("tr", {},

@@ -41,15 +41,16 @@ function summary() {
   // Green would promise something about a set that has no backup yet.
   const tone = overview.tone === "good" && owner && (!owner.snapshots || owner.sets.some((set) => !set.snapshots)) ? "note" : overview.tone;
   const steps = nextSteps();
-  const told = findings.filter((one) => one.severity > 0 && !(steps.length && one.name === "nothing_backed_up")).map(findingView);
+  const told = findings.filter((one) => one.severity > 0 && !(steps.length && one.name === "nothing_backed_up"));
   const pause = button("Pause for 2 hours", () => start("pause", { seconds: 7200 }, "background work is paused"));
-  const list = told.length + steps.length > 0 && h("section.card", { "aria-label": "Findings" }, h("ul.list.findings", {}, told, steps));
-  // Mere notes must not push the table out of sight.
-  const isUrgent = !owner?.snapshots || findings.some((one) => one.severity > 1);
+  /** @type {(label: string, lines: Child[]) => Child} */
+  const list = (label, lines) => lines.length > 0 && h("section.card", { "aria-label": label }, h("ul.list.findings", {}, lines));
   return [
     h(`section.hero.${tone}`, {}, icon(tone), h("div", {}, h("h1", { tabindex: -1 }, headline),
       access.isSignedIn && owner && owner.snapshots > 0 && row(audit(), drill(), owner.hold?.until ? resume() : pause))),
-    isUrgent ? [list, copiesCard()] : [copiesCard(), list],
+    // Mere notes must not push the table out of sight.
+    list("Findings", told.filter((one) => one.severity > 1).map(findingView)), copiesCard(),
+    list("Notes", [...told.filter((one) => one.severity === 1).map(findingView), ...steps]),
   ];
 }
 
@@ -86,7 +87,7 @@ function storeState({ state, destination, problem, isCurrent, isReadOnly, curren
 function ownStores() {
   const stores = overview.status.owner?.stores;
   return stores && card("Your disks and buckets", table(["Store", "Place", "Size", "Free", "State", ""], stores.map((store) => [
-    store.name, store.place, bytes(store.sealedBytes), store.space ? bytes(store.space.freeBytes) : "not known", storeState(store),
+    h("span.whole", {}, store.name), store.place, bytes(store.sealedBytes), store.space ? bytes(store.space.freeBytes) : "not known", storeState(store),
     access.isSignedIn && storeLink(store)])));
 }
 

@@ -1,6 +1,6 @@
 // The runs of a set: a chart, a list, and the result of each.
 import { get } from "./api.js";
-import { runChart } from "./charts.js";
+import { growthChart, runChart } from "./charts.js";
 import { destinationName } from "./copies.js";
 import { button, show } from "./dialogs.js";
 import { address, advice, badge, card, facts, h, more, notice, prose, quiet, row, table } from "./dom.js";
@@ -50,7 +50,7 @@ function showRun(run, isKept) {
 }
 
 /** @type {(name: string, snapshots: Snapshot[]) => Promise<Child>} */
-export async function runsCard(name, snapshots) {
+export async function runsAndGrowth(name, snapshots) {
   /** @type {Run[]} */
   const runs = await get("runs", { set: name });
   const open = (/** @type {Run} */ run) => showRun(run, snapshots.some((one) => one.id === run.snapshot));
@@ -59,9 +59,12 @@ export async function runsCard(name, snapshots) {
   const rows = runs.toReversed().map((run) => [
     date(run.startedAt), badge(OUTCOMES[run.outcome][0], outcomeText(run)), run.seconds !== undefined && duration(run.seconds),
     run.addedBytes !== undefined && bytes(run.addedBytes), button("Open", () => open(run), { "aria-label": `Open the run of ${date(run.startedAt)}` })]);
-  return runs.length > 0 && card("Runs", [
+  // Retention thins the snapshots out, and the runs still know their sizes.
+  const forgotten = runs.filter((run) => run.snapshot !== undefined && !snapshots.some((one) => one.id === run.snapshot));
+  const sizes = [...snapshots, ...forgotten.map((run) => ({ createdAt: run.startedAt, bytes: run.bytes ?? 0 }))];
+  return [runs.length > 0 && card("Runs", [
     quiet("What each backup added. Choose a bar to see its result."),
     runChart(bars, [["good", "complete"], ["attention", "with problems"], ["loss", "failed"], ["note", "skipped or stopped"]]),
     more(runs.length > 1 ? `List the last ${runs.length} runs` : "List the run", table(["Started", "Result", "Took", "Added", ""], rows)),
-  ]);
+  ]), sizes.length > 1 && card("Growth", growthChart(sizes))];
 }

@@ -27,9 +27,9 @@ extension Session {
             return true
         }
         if isDry {
-            output.result(report, text: "\(report.text)\nnothing was changed")
+            output.result(report, text: "\(report.text)nothing was changed")
         } else {
-            output.note(report.text)
+            output.note(String(report.text.dropLast()))
         }
         for warning in report.warnings { output.warning(warning) }
         guard !isDry, !report.warnings.isEmpty, Terminal.isInput, StandardStream.output.isTerminal, !options.json else {

@@ -131,6 +131,6 @@ struct SetsCommand: Command {
             table.add([set.name, schedule, set.keep ?? "all"] + to + [set.paths.joined(separator: ", ")])
         }
         let copies = await session.copiesOfSets()
-        session.output.list(sets, text: ([table.text] + copies).joined(separator: "\n\n"))
+        session.output.list(sets, text: ([table.text] + copies).joined(separator: "\n"))
     }
 }

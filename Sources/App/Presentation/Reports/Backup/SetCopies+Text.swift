@@ -12,7 +12,7 @@ extension SetCopies {
     /// "usb 3 h ago, @members none yet", for the destinations that the set goes to.
     fileprivate func text(_ time: TimeText) -> String {
         let parts = destinations.filter { $0.state != .excluded }.map { copy in
-            let age = copy.snapshotAt.map(time.shortAgo) ?? (copy.state == .unchecked ? "not checked" : "none yet")
+            let age = copy.snapshotAt.map(time.shortAgo) ?? (copy.state == .unchecked ? "not checked" : "none")
             let remark = copy.doubt?.text ?? ([.behind, .overdue].contains(copy.state) ? copy.state.rawValue : nil)
             return "\(copy.destination) \(age)" + (remark.map { " (\($0))" } ?? "")
         }

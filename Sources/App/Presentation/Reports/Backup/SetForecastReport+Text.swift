@@ -7,7 +7,7 @@ extension SetForecastReport {
         let least = isComplete ? "" : "at least "
         let source = "\(least)\(HumanText.count(files, "file")) (\(HumanText.bytes(Int(bytes))))"
         let chosen = destinations.filter(\.isChosen)
-        guard !chosen.isEmpty else { return "\(source); there is no destination yet" }
+        guard !chosen.isEmpty else { return "\(source); there is no destination yet\n" }
         var table = Table([
             ("to", .left), ("new", .right), ("history", .right), ("free", .right), ("fits", .left), ("takes", .left),
         ])

@@ -92,7 +92,7 @@ package struct CopySurvey: Sendable {
         var result = Result()
         let census = try await census(of: newest, &known)
         for place in places {
-            result.lacking[place] = census.map(place.lacking)
+            result.lacking[place] = isEmptied(place) ? census?.values.reduce(0, +) : census.map(place.lacking)
             let listed = own.filter { !keepers(of: $0, at: place).isEmpty }
             let isNewest = listed.last?.id == newest.id && census?.keys.allSatisfy(place.supplies) == true
             guard let snapshot = isNewest ? newest : try await search(listed, at: place, &known) else { continue }
@@ -102,6 +102,12 @@ package struct CopySurvey: Sendable {
         known.counts = known.counts.filter { used.contains($0.key) }
         memory.sets.withLock { [known] in $0[set] = known }
         return result
+    }
+
+    /// The catalog keeps the replicas of such a store, because it may be put back.
+    private func isEmptied(_ place: CopyPlace) -> Bool {
+        guard case .store(let id) = place else { return false }
+        return context.stores[id]?.record.emptiedAt != nil
     }
 
     /// The nodes of a place whose catalog head lists the snapshot. Its number is never below that of the head that
