@@ -119,7 +119,9 @@ class Life:
             self.user.sees(result)
 
     def the_owner_makes_room(self):
-        self._visit(self.nas, "Settings", "Manage store usb", "Keep only the newest snapshot of films, once", "Delete for good")
+        self._visit(self.nas, "Settings", "Manage store usb")
+        # Which policy forgets the older film depends on whether midnight has passed.
+        self._press(self.user.sees(r"Keep [^\n]* of films[^\n]*")[0], "Delete for good")
         self.user.confirm()
         self.user.sees("Store usb now has room")
         self.user.press("Backups")
