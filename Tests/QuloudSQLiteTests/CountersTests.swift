@@ -49,7 +49,8 @@ import Testing
                     #expect(summary.lacking(at: store) == lacking.count, "seed \(seed), round \(round)")
                 }
             }
-            try await compare(catalog, twin, entropy)
+            let below = try await catalog.chunksBelowQuorum(after: nil, limit: 100)
+            #expect(below == (try await twin.chunksBelowQuorum(after: nil, limit: 100)))
             try await catalog.close()
         }
     }

@@ -132,6 +132,7 @@ extension ConfigurationKey {
     /// What the example file shows instead of the defaults.
     static let backupExample: [String: ConfigurationValue] = [
         "name": .text("documents"), "paths": .list(["~/Documents", "~/Pictures"]), "schedule": .text("daily 02:30"),
+        "to": .list(["usb", "@members"]),
         "keep.daily": .number(7), "keep.weekly": .number(4), "keep.monthly": .number(12),
     ]
 
