@@ -41,12 +41,13 @@ import Testing
         #expect(door.list.logins(members: []).map(\.pass) == [Self.pass(2)], "the lost machine is locked out")
     }
 
-    @Test(arguments: [1, 2] as [UInt64]) func aPardonOfEitherIDAdmitsOnceThroughAClosedDoor(id: UInt64) throws {
+    @Test(arguments: [true, false]) func aPardonOfEitherIDAdmitsOnceThroughAClosedDoor(bySeat: Bool) throws {
         var door = Door()
         try door.join(1, seat: 2)
+        let id = bySeat ? door.list.strangers[0].seat : NodeID.numbered(1).value
         door.list.remove(.numbered(1), isExpelled: true)
         door.policy.isOpen = false
-        door.list.pardon(NodeID.numbered(id).value)
+        door.list.pardon(id)
         var recovered = StrangerList()
         _ = recovered.resume(expelling: door.list.expelled, pardoning: door.list.pardoned)
         for list in [door.list, recovered] {
