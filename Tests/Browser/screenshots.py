@@ -111,7 +111,9 @@ def add_disks(household):
     (films / "lofoten.mp4").write_bytes(os.urandom(9_000_000))
     household.add_disk("usb")
     household.add_disk("office", "--off-site", "--away-max", "30d")
-    household.ada("sets", "add", "films", str(films), "--to", "usb", "--to", "office", "--schedule", "manual")
+    # Trustees read from the members, so the default vault could have none with this set in it.
+    household.ada("vault", "create", "films")
+    household.ada("sets", "add", "films", str(films), "--to", "usb", "--to", "office", "--schedule", "manual", "-o", "vault=films")
     household.ada("backup", "films")
 
 
