@@ -123,7 +123,7 @@ class Life:
         # Which policy forgets the older film depends on whether midnight has passed.
         self._press(self.user.sees(r"Keep [^\n]* of films[^\n]*")[0], "Delete for good")
         self.user.confirm()
-        self.user.sees("Store usb now has room")
+        self.user.sees("usb now has room")
         self.user.press("Backups")
         self.user.sees("films Restorable")
 
