@@ -134,6 +134,34 @@ import Testing
         }
     }
 
+    @Test func aFriendWhoJoinsLaterGetsNoHistoryOfANarrowedSet() async throws {
+        try await ChoosingHome.with(holders: 0) { choosing, home in
+            try await choosing.edit("films") { $0.reach = .everywhere }
+            try await home.backUp("films")
+            try await choosing.edit("films") { $0.reach = choosing.reach("usb") }
+            try await home.addHolder()
+            try await home.backUp("docs")
+            try await choosing.upkeep()
+            try await home.perform(PruneRequest())
+            let films = try await choosing.chunks(below: "/films")
+            #expect(try await choosing.atMembers(choosing.chunks(below: "/docs")) > 0)
+            #expect(try await choosing.atMembers(films) == 0)
+            #expect(try await choosing.copies(of: films, at: "attic") == films.count)
+        }
+    }
+
+    @Test func aWideningThatIsTakenBackUploadsNothingMore() async throws {
+        try await ChoosingHome.with { choosing, home in
+            try await home.backUp("films")
+            try await choosing.edit("films") { $0.reach = choosing.reach("usb", "@members") }
+            try await home.perform(FollowSetsRequest())
+            try await choosing.edit("films") { $0.reach = choosing.reach("usb") }
+            try await choosing.upkeep()
+            #expect(try await choosing.atMembers(choosing.chunks(below: "/films")) == 0)
+            #expect(try await home.alarms() == [])
+        }
+    }
+
     @Test func aRemovedSetIsNotUploadedAndIsNotPruned() async throws {
         try await ChoosingHome.with { choosing, home in
             try await home.backUp("films")

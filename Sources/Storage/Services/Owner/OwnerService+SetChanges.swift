@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudOwner
 
-/// Has the history follow the configuration: a set's new name, and its further destinations.
+/// Has the history follow the configuration: a set's new name, and its changed destinations.
 ///
 /// The configuration says what is wanted, and each step can be repeated. So a change that is made while no destination
 /// is there, or that a crash interrupts, is completed later.
@@ -17,10 +17,39 @@ extension OwnerService {
             for former in Set(behind.map(\.notes.set)).subtracting([set.name]).sorted() {
                 try await moveRecords(from: former, to: set.name)
             }
+            self.sets.narrowedTo.update { $0[set.name] = nil }
             try await widen(behind, to: set.reach, naming: set.name, observer)
             count += behind.count
         }
+        for set in sets ?? self.sets.all where self.sets.narrowedTo.value[set.name] != set.reach {
+            // A snapshot whose manifest is out of reach keeps its destinations, and must not hold up a backup.
+            do { count += try await narrow(set, observer) } catch is ChunkUnavailable {}
+        }
         return count
+    }
+
+    private func narrow(_ set: BackupSet, _ observer: @escaping Observer) async throws -> Int {
+        let wider = try await context.catalog.allSnapshots().filter {
+            set.owns($0) && !set.reach.covers($0.notes.reach)
+        }
+        // A running backup relies on the reach of the chunks that it has taken over, and may add a wider snapshot.
+        guard turnstile.subjects(of: .backup).isEmpty else { return 0 }
+        let narrowing = NarrowReach(context)
+        let plan = try await narrowing.plan(wider, keeping: set.reach)
+        if !plan.isEmpty {
+            let isApplied = try await taking(.pruning, observer) { _ in
+                guard turnstile.subjects(of: .backup).isEmpty else { return false }
+                try await narrowing.apply(plan)
+                return true
+            }
+            guard isApplied else { return 0 }
+        }
+        let groups = Dictionary(grouping: wider.filter { plan[$0.id] != nil }) { plan[$0.id] ?? .everywhere }
+        for (reach, group) in groups.sorted(by: { $0.key.tags.lexicographicallyPrecedes($1.key.tags) }) {
+            try await annotate(group, observer: observer) { $0.reach = reach }
+        }
+        sets.narrowedTo.update { $0[set.name] = set.reach }
+        return plan.count
     }
 
     /// Gives a store the place of another one in every snapshot, whether or not its set still goes there.

@@ -33,6 +33,8 @@ package final class BackupSets: Sendable {
     let sources: SetSources
     let afterCommands: AfterCommands
     let failedFiles: FailedFiles
+    /// By set, the reach that its earlier snapshots were narrowed to. Finding that out again reads their manifests.
+    let narrowedTo = Latest<[String: Reach]>([:])
     private let records = Mutex<[String: Record]>([:])
     /// The uptime at which the scheduler was last given the sets.
     private let scheduledAt = Mutex<Duration?>(nil)

@@ -9,12 +9,22 @@ struct SettleReach: Sendable {
 
     /// No backup may be under way: it relies on the reach of the chunks that it has taken over.
     func run(isDry: Bool, into result: inout PruneResult) async throws {
+        try await settle([:], isDry: isDry) { try await releaseOutside($0, isDry: isDry, into: &result) }
+    }
+
+    /// The same for snapshots that are about to get these reaches. It releases nothing.
+    func narrow(by plan: [SnapshotID: Reach]) async throws { try await settle(plan, isDry: false) { _ in } }
+
+    /// - Parameter follow: gets the chunks that do not go everywhere, page by page.
+    private func settle(
+        _ plan: [SnapshotID: Reach], isDry: Bool, follow: ([CatalogChunk]) async throws -> Void
+    ) async throws {
         let snapshots = try await context.catalog.allSnapshots()
         let isChosen = try await !context.catalog.summary().reaches.isEmpty
-        guard isChosen || snapshots.contains(where: { $0.notes.reach != .everywhere }) else { return }
+        guard isChosen || !plan.isEmpty || snapshots.contains(where: { $0.notes.reach != .everywhere }) else { return }
         var byReach: [Reach: WantedChunks] = [:]
         for snapshot in snapshots {
-            try await byReach[snapshot.notes.reach, default: WantedChunks(context)].add(snapshot)
+            try await byReach[plan[snapshot.id] ?? snapshot.notes.reach, default: WantedChunks(context)].add(snapshot)
         }
         // A share may outlive its snapshot, and its readers need the members.
         var inCustody = WantedChunks(context)
@@ -32,7 +42,7 @@ struct SettleReach: Sendable {
                 if reach != .everywhere { chosen.append(chunk) }
             }
             for (reach, ids) in changed where !isDry { try await context.catalog.setReach(of: ids, to: reach) }
-            try await releaseOutside(chosen, isDry: isDry, into: &result)
+            try await follow(chosen)
         }
     }
 
