@@ -110,7 +110,8 @@ import Testing
     @Test func aFullDiskAppliesANewPolicyWithoutWaitingForABackupToSucceed() async throws {
         try await withDisk { desk in
             desk.home.tree.write("/home/letters", testBytes(1_000_000, seed: 900))
-            await #expect(throws: DestinationsFull.self) { try await desk.daysPass(30, bytes: 300_000) }
+            let full = await #expect(throws: Failure.self) { try await desk.daysPass(30, bytes: 300_000) }
+            #expect(full?.message.hasPrefix("store usb is full") == true)
             var set = try desk.owner.sets.named("home")
             #expect(desk.owner.sets.next(set, among: [], now: desk.home.time.now) == nil)
             set.keep.last = 2

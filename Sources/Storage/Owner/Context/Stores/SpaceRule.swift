@@ -45,7 +45,7 @@ package enum SpaceRule {
         if highest > 3 * usual { steps.removeLast() }
         if -lowest > 3 * usual { steps.removeFirst() }
         let days = steps.reduce(0) { $0 + $1.days }
-        return Int64(max(-1e18, min(steps.reduce(0) { $0 + $1.bytes } / max(days, 1), 1e18)))
+        return Int64(max(-1e18, min(steps.reduce(0) { $0 + $1.bytes } / max(days, 1), 1e18)).rounded())
     }
 
     /// When `room` is used up; nil if that takes more than ten years.
