@@ -16,7 +16,7 @@ from web_ui import one_after_another
 
 GUIDE = "docs/disks-and-buckets.md"
 PROJECT = "/srv/documents/project"
-NOT_FOR_ONE_DISK = re.compile(r"holder|quorum|replication factor", re.IGNORECASE)
+NOT_FOR_ONE_DISK = re.compile(r"holder(?! or store)|quorum|replication factor", re.IGNORECASE)
 
 
 def free_bytes(disk):

@@ -7,7 +7,7 @@ extension Route {
     static let stores: [Route] = [
         .post("stores/eject", .session) { call in
             let request = EjectStoreRequest(try call.body(NamedStore.self).name)
-            return try call.begin("Eject of \(request.store)", request) { ($0.ejection(.current), nil) }
+            return try call.begin("Eject of \(request.store)", request) { ("store " + $0.ejection(.current), nil) }
         },
         .post("stores/resume", .session) { call in
             try await call.report(StoresRequest(resuming: try call.body(NamedStore.self).name))
