@@ -154,13 +154,15 @@ def story(kind, internet, is_current=False, is_long=True):
         outcomes = [one["outcome"] for one in nas.json("quloud drill --recovery box") if "outcome" in one]
         expect(outcomes == ["passed"], f"it passes: {outcomes}")
 
-    def a_full_server_is_called_full():
+    def a_full_server_fails_the_backup_until_it_has_room():
         subprocess.run(["mount", "-o", "remount,size=24m", server.data], check=True)
         nas.path("/srv/film").write_bytes(os.urandom(40_000_000))
-        nas.sudo("quloud backup /srv/film", 3).says("store box is full: the server has no space")
-        expect(not list((remote.store / "tmp").iterdir()), "no half of a file is left")
+        failed = nas.sudo("quloud backup /srv/film", 3)
         subprocess.run(["mount", "-o", "remount,size=400m", server.data], check=True)
-        nas.sudo("quloud backup /srv/film").says("box is up to date")
+        # lighttpd may answer 500, and does not report its free space.
+        failed.says("store box is full: the server has no space" + "|its free space" * (kind == "webdav"))
+        eventually("no half of a file is left", lambda: not list((remote.store / "tmp").iterdir()))
+        eventually("the backup works again", lambda: nas.sudo("quloud backup /srv/film", None).status == 0)
 
     def a_frozen_server_is_given_up_and_used_again():
         server.freeze()
@@ -211,7 +213,7 @@ def story(kind, internet, is_current=False, is_long=True):
     yield a_rehearsal_passes
     if is_long:
         yield the_web_ui_shows_it_and_takes_no_remote
-        yield a_full_server_is_called_full
+        yield a_full_server_fails_the_backup_until_it_has_room
         yield a_frozen_server_is_given_up_and_used_again
         yield a_recovery_from_elsewhere_brings_the_settings_back_if_asked
     yield the_phrase_and_the_remote_are_enough
