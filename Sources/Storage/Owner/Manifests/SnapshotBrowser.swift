@@ -9,7 +9,7 @@ package actor SnapshotBrowser {
         let path: TreePath
     }
 
-    private let context: OwnerContext
+    let context: OwnerContext
     private let manifests: ManifestCache
     private let links: LinkCounter
     private let chunks = Shelf<ChunkID, OpenedChunk>(capacity: 48 << 20)
@@ -100,23 +100,6 @@ package actor SnapshotBrowser {
         }
     }
 
-    /// Throws if the catalog knows that some content of a file or folder is lost or out of reach, and it still is.
-    /// - Parameter range: the bytes of each file that are wanted.
-    package func requireContent(of top: TreePath, in snapshot: Snapshot, within range: Range<Int64>) async throws {
-        guard var check = try await ContentCheck(context) else { return }
-        let index = try await manifest(of: snapshot)
-        var cursor = ManifestCursor(index, at: try await index.first { $0 >= top })
-        while let found = try await cursor.nextEntry(), top.contains(found.entry.path) {
-            try Task.checkCancellation()
-            guard found.entry.kind == .file else { continue }
-            var segments = SegmentCursor(found, in: index)
-            while let some = try await segments.next() {
-                try await check.add(some.filter { $0.range.overlaps(range) }, of: found.entry.path)
-            }
-        }
-        try await check.finish()
-    }
-
     private func statuses(
         of entries: [IndexedEntry], in manifest: ManifestIndex, of snapshot: Snapshot
     ) async throws -> [EntryStatus] {
@@ -204,7 +187,7 @@ package actor SnapshotBrowser {
 
     // MARK: What is kept for a while
 
-    private func manifest(of snapshot: Snapshot) async throws -> ManifestIndex {
+    func manifest(of snapshot: Snapshot) async throws -> ManifestIndex {
         forgetLater()
         return try await manifests.index(of: snapshot)
     }

@@ -72,7 +72,7 @@ package struct ExpelStrangerRequest: Operation {
                 emit(.note(NoteReport(isWarning: true, text: text)))
             }
         }
-        let text = "to undo this, run `quloud strangers readmit \(found[0].description.prefix(12))`"
+        let text = "to undo this, run `quloud strangers readmit \(Wording.argument(found[0].short))`"
         emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
         return try await StrangersRequest().run(in: node, emit: emit)
     }
