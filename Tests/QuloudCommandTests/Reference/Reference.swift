@@ -99,7 +99,7 @@ enum Reference {
         ("operations resume", [RunningOperation.self]), ("operations cancel", [RunningOperation.self]),
         ("migrate", [MigrationReport.self]),
         ("stores", [StoreStatus.self]), ("holdings export", [HandBackReport.self]),
-        ("stores room", [RoomReport.self, MadeRoomReport.self]),
+        ("stores room", [StoreRoomReport.self, MadeRoomReport.self]),
         ("export", [BackupReport.self]), ("import", [ImportReport.self]), ("doctor", [Finding.self]),
         ("custody log", [CustodyEntryReport.self]), ("custody verify", [CustodyReport.self]),
         ("pointer show", [PointerReport.self]),

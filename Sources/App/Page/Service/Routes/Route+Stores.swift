@@ -56,7 +56,7 @@ extension Route {
     private struct NamedStore: Decodable { let name: String }
 }
 
-/// A `RoomReport` with the words that the command prints.
+/// A `StoreRoomReport` with the words that the command prints.
 private struct RoomOffer: Encodable {
     struct Choice: Encodable {
         let kind: RoomChoice.Kind
@@ -71,7 +71,7 @@ private struct RoomOffer: Encodable {
     let choices: [Choice]
     let caveat: String?
 
-    init(_ report: RoomReport) {
+    init(_ report: StoreRoomReport) {
         caveat = report.caveat
         choices = report.choices.map {
             Choice(

@@ -12,7 +12,7 @@ package struct RoomRequest: Operation {
 
     package init(_ store: String, weighs: Bool = true) { (self.store, self.weighs) = (store, weighs) }
 
-    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> RoomReport {
+    package func run(in node: NodeServices, emit: @escaping Emit) async throws -> StoreRoomReport {
         let owner = try node.owner()
         await owner.context.stores.lookAgain.value()
         let known = try owner.store(named: store)
@@ -21,11 +21,11 @@ package struct RoomRequest: Operation {
         }
         if !weighs { try known.requireWritable() }
         let choices = try await weighs ? owner.weighedRoomChoices(in: known) : owner.roomChoices(in: known)
-        return RoomReport(store: try await owner.status(ofStore: store), choices: choices)
+        return StoreRoomReport(store: try await owner.status(ofStore: store), choices: choices)
     }
 }
 
-package struct RoomReport: Codable, Sendable, Equatable {
+package struct StoreRoomReport: Codable, Sendable, Equatable {
     package var store: StoreStatus
     package var choices: [RoomChoice]
 }

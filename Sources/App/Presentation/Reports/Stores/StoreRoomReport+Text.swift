@@ -44,7 +44,7 @@ extension RoomChoice {
     }
 }
 
-extension RoomReport {
+extension StoreRoomReport {
     /// What makes a deletion free less than it should; nil for nothing.
     package var caveat: String? {
         guard let bucket = store.bucket, bucket.lockSeconds > 0 || bucket.traits?.isVersioned == true else {
