@@ -63,9 +63,9 @@ interface OwnStore {
   isCurrent: boolean; isReadOnly: boolean; currentAt?: number; staleSince?: number; mayUnplug: boolean; destination?: Destination;
   rehearsalFailedAt?: number; isAhead?: boolean; hasNoSnapshot?: boolean; isOffSite: boolean; bucket?: object;
   node: string; uuid?: string; isUnmounted?: boolean; movedTo?: string;
-  isFull: boolean; space?: StoreSpace; awayMaxSeconds?: number; isMarkedOffSite?: boolean; replaces?: string; replacedBy?: string;
+  isFull: boolean; space?: StoreGauge; awayMaxSeconds?: number; isMarkedOffSite?: boolean; replaces?: string; replacedBy?: string;
 }
-interface StoreSpace { seenAt: number; totalBytes: number; ownBytes: number; otherBytes: number; freeBytes: number; roomBytes: number; growthBytes?: number; fullAt?: number }
+interface StoreGauge { seenAt: number; totalBytes: number; ownBytes: number; otherBytes: number; freeBytes: number; roomBytes: number; growthBytes?: number; fullAt?: number }
 interface Strangers {
   isStranger: boolean; isPseudonymous: boolean;
   door?: { isOpen: boolean; count: number; countMax: number; link?: string; warning?: string; strangers?: { node: string; holder?: string; joinedAt: number; seenAt: number }[] };

@@ -95,7 +95,7 @@ package struct StoreStatus: Codable, Sendable, Equatable {
     /// The node has no snapshot that the store could have; nil otherwise.
     package var hasNoSnapshot: Bool?
     /// How full its disk was when it was last looked at; nil for other kinds, and before the first look.
-    package var space: StoreSpace?
+    package var space: StoreGauge?
     /// How long it may go without catching up.
     package var awayMaxSeconds: Double?
     /// It is configured as off site, which a disk is only while it is unplugged; nil otherwise.
@@ -138,7 +138,7 @@ extension StoreStatus {
             sharesDisk: record.sharesDisk, survivesBreakIn: known.survivesBreakIn(at: now))
         if let emptiedAt = record.emptiedAt { destination?.since = emptiedAt.milliseconds }
         if !record.failures.isEmpty { failing = record.failures }
-        space = record.space.map { StoreSpace($0, reserve: OwnStore.reserve(sharesDisk: record.sharesDisk)) }
+        space = record.space.map { StoreGauge($0, reserve: OwnStore.reserve(sharesDisk: record.sharesDisk)) }
         (awayMaxSeconds, replaces) = (store.awayMax.inSeconds, store.replaces)
         if store.isOffSite { isMarkedOffSite = true }
         (label, uuid) = (record.volume.label, record.volume.uuid)

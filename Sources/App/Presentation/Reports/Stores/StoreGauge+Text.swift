@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudServices
 
-extension StoreSpace {
+extension StoreGauge {
     private static let gaugeWidth = 20
 
     /// "[#######+++..........] 1.20 TiB backups, 410 GiB other, 2.03 TiB free"

@@ -3,7 +3,7 @@ import QuloudHolder
 import QuloudOwner
 
 /// How full the disk of an own store is, and when it will be full.
-package struct StoreSpace: Codable, Sendable, Equatable {
+package struct StoreGauge: Codable, Sendable, Equatable {
     /// When the disk was last looked at. A disk that sleeps or is away is not.
     package var seenAt: Int64
     package var totalBytes: Int64
