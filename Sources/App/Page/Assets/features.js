@@ -9,7 +9,7 @@ const wanted = new Set();
 /** @type {() => boolean} */
 export function hasNetwork() {
   const { owner, machine } = overview.status;
-  return !owner?.isAlone || overview.friends.length > 0 || Boolean(machine.hub);
+  return !owner?.isAlone || overview.friends.length > 0 || Boolean(machine.hub?.hosts.length);
 }
 
 /** @type {(section: string) => void} */

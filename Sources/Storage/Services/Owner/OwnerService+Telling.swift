@@ -36,7 +36,11 @@ extension OwnerService {
         let size = "\(Wording.count(report.files, "file")) (\(Wording.bytes(report.bytes)))"
         var parts = ["saved snapshot \(report.snapshot.prefix(12)): \(size)"]
         if report.problems > 0 { parts.append("incomplete, with \(Wording.count(report.problems, "problem"))") }
-        parts.append(report.isProtected ? "all required replicas are stored" : "too few replicas so far")
+        if report.isAlone == true {
+            parts.append(report.isProtected ? "everything is stored" : "not everything is stored yet")
+        } else {
+            parts.append(report.isProtected ? "all required replicas are stored" : "too few replicas so far")
+        }
         let offline: [NodeID] = (report.offlineHolders ?? []).compactMap { NodeID(hex: $0) }
         if !report.isProtected, !offline.isEmpty {
             let name = await peerNaming()

@@ -3,10 +3,11 @@ import QuloudServices
 
 extension Recoverability {
     /// One row for each set and log. A database gets one if it would not survive the loss of this machine.
-    func table(_ time: TimeText, isUnchecked: Bool = false, stores: [StoreStatus] = []) -> String {
+    func table(_ time: TimeText, isUnchecked: Bool = false, stores: [StoreStatus] = [], isAlone: Bool = false) -> String
+    {
         var table = Table([
             ("backup", .left), ("last complete", .left), ("restorable", .left), ("from the phrase", .left),
-            ("without this site", .left), ("holders to spare", .right),
+            ("without this site", .left), (isAlone ? "stores to spare" : "holders to spare", .right),
         ])
         func answer(_ value: Bool?) -> String {
             value.map { $0 ? (isUnchecked ? "not checked yet" : "yes") : "NO" } ?? "no label"

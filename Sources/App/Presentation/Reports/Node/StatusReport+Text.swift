@@ -15,7 +15,9 @@ extension StatusReport {
             if !owner.sets.isEmpty { parts.append(owner.setTable(time)) }
             if let recoverability = owner.recoverability, !recoverability.backups.isEmpty {
                 parts.append(
-                    recoverability.table(time, isUnchecked: owner.isUnchecked == true, stores: owner.stores ?? []))
+                    recoverability.table(
+                        time, isUnchecked: owner.isUnchecked == true, stores: owner.stores ?? [],
+                        isAlone: owner.isAlone == true))
             }
             if let rehearsals = owner.rehearsals { parts.append(rehearsals.table(time)) }
             if let stores = owner.stores { parts.append(stores.table(time)) }
