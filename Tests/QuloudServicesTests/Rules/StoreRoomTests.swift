@@ -46,6 +46,13 @@ import Testing
             await owner.context.stores.lookAgain.value()
         }
 
+        /// As `quloud sets edit home --to` does.
+        func send(to names: String...) throws {
+            var set = try owner.sets.named("home")
+            set.reach = .only(stores: Set(stores.filter { names.contains($0.name) }.map(\.id)), members: false)
+            owner.sets.all = [set]
+        }
+
         func eject(_ name: String) async throws { try await home.perform(EjectStoreRequest(name)) }
         func close() async { await keeper.close() }
 
@@ -137,6 +144,30 @@ import Testing
             let status = try await home.perform(ReplaceStoreRequest("big"))
             #expect(status.lackingChunks == 0 && status.unprovedChunks == 0)
             #expect(try await home.perform(StrandedDataRequest("usb")).isEmpty)
+        }
+    }
+
+    @Test func aReplacementLeavesNoForgottenDataToCountAsLost() async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            try desk.send(to: "usb")
+            try await desk.daysPass(3, bytes: 300_000)
+            let first = try await home.snapshots()[0]
+            try await home.perform(ForgetRequest(snapshots: [first]))
+            try await desk.add("big", bytes: 50_000_000, replacing: "usb")
+            try desk.send(to: "usb", "big")
+            try await home.perform(ReplaceStoreRequest("big"))
+            #expect(try await desk.owner.bytes(onlyIn: desk.owner.store(named: "usb")) == 0)
+        }
+    }
+
+    @Test func aStoreThatNoSetGoesToIsNotUpToDate() async throws {
+        try await withDisk { desk in
+            try desk.send(to: "usb")
+            try await desk.daysPass(1, bytes: 100_000)
+            try await desk.add("big", bytes: 50_000_000)
+            let stores = try await desk.home.perform(StoresRequest())
+            #expect(stores.filter { $0.hasNoSnapshot == true }.map(\.name) == ["big"])
         }
     }
 

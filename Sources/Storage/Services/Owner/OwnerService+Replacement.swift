@@ -49,6 +49,7 @@ extension OwnerService {
         defer { replacements.turn.unlock() }
         guard context.stores[old.id] != nil else { return }
         guard let failure = try await attemptToFill(new, inPlaceOf: old, observer) else {
+            try await dropUnneeded(in: old, observer)
             return replacements.obstacles.update { $0[old.id] = nil }
         }
         let under = try await circumstances(of: new)
@@ -103,11 +104,11 @@ extension OwnerService {
             throw Failure(
                 .partly, "store \(newName) does not have the newest list of snapshots yet", hint: "try again")
         }
-        if !isReadable { try await dropUnneeded(in: old, observer) }
         return nil
     }
 
-    /// What only a dead store has of forgotten snapshots would otherwise count as lost.
+    /// What only the old store has of forgotten snapshots and failed backups would otherwise count as lost. It is not
+    /// copied if that store is dead, or if the set had named its destinations.
     private func dropUnneeded(in store: KnownStore, _ observer: @escaping Observer) async throws {
         guard try await bytes(onlyIn: store) > 0 else { return }
         try await taking(.pruning, observer) { _ in

@@ -130,13 +130,13 @@ extension OwnerService {
         let staleSince = try await staleSince()
         let rehearsals = try await rehearsalRecords()
         let ahead = Set(try await storesAhead().map(\.id))
-        let hasSnapshots = try await !context.catalog.snapshots().isEmpty
+        let snapshots = try await context.catalog.snapshots()
         let statuses = context.stores.all.map { known in
             var status = StoreStatus(
                 known, summary, isCurrent: current.contains(known.id), phrase: context.keys.headKey,
                 now: context.time.now)
             if ahead.contains(known.id) { (status.isAhead, status.isCurrent) = (true, false) }
-            if !hasSnapshots { status.hasNoSnapshot = true }
+            if snapshots.going(to: known.id).isEmpty { status.hasNoSnapshot = true }
             status.replacedBy = heir(of: known)?.store.name
             let obstacle = obstacle(toReplacing: known)
             (status.replacementProblem, status.replacementHint) = (obstacle?.message, obstacle?.hint)
