@@ -14,7 +14,7 @@ extension ConfigurationKey {
         ) {
             guard StoreKind(place: $0) != .remote else {
                 return RemoteAddress($0) != nil
-                    ? nil : "is not a remote such as \"rclone:box:backups\"; options belong into `rclone config`"
+                    ? nil : "is not a remote such as \"rclone:box:backups\"; set any options with `rclone config`"
             }
             return $0.hasPrefix("/") || BucketAddress($0) != nil
                 ? nil

@@ -128,7 +128,10 @@ package struct StoreChoice: Sendable, Equatable {
             case ENOTDIR: "is not a folder"
             default: "cannot be read: \(Errno(code, "stat").message)"
             }
-        throw Failure(.notFound, "\(store.place) \(problem)", hint: "mount the disk, and name its mount point")
+        // As restic and rclone users write a server.
+        let remote = store.place.contains(":") ? "; write a remote of rclone as rclone:REMOTE:PATH" : ""
+        throw Failure(
+            .notFound, "\(store.place) \(problem)", hint: "mount the disk, and name its mount point" + remote)
     }
 }
 

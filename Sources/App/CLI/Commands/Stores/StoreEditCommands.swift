@@ -127,9 +127,19 @@ struct AddStoreCommand: Command {
             lines.append(
                 "keep the server's address and login beside your recovery phrase, because a recovery needs them")
         }
+        let elsewhere = configuration.backups.filter { !$0.to.isEmpty && !$0.to.contains(name) }
         if case .bucketNode = origin {
             lines.append(
                 "the bucket node is no longer needed; remove it from the network with `quloud friends remove NAME`")
+        } else if !isKnown, let first = elsewhere.first {
+            let (sets, argument) = (elsewhere.map { SafeText.line($0.name) }, Wording.argument(name))
+            let options = (first.to + [name]).map { "--to \(Wording.argument($0))" }.joined(separator: " ")
+            lines.append(
+                elsewhere.count == configuration.backups.count
+                    ? "no backup set goes there yet, because each names its destinations"
+                    : "it gets your backups, except for \(Wording.shortList(sets)), whose destinations leave it out")
+            lines.append("to send a set there too, run `quloud sets edit \(Wording.argument(first.name)) \(options)`")
+            lines.append("if it takes the place of another store, run `quloud stores replace OLD \(argument)`")
         } else if prepared.sealedBytes > 0, !isKnown {
             lines.append("the running node copies your existing backups there; `quloud repair` does it now")
         } else if configuration.backups.isEmpty, !isKnown {
