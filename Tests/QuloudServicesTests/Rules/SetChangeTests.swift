@@ -34,6 +34,19 @@ import Testing
         }
     }
 
+    @Test func aNewSetTakesOverNoSnapshotsByAccident() async throws {
+        try await Home.with { home in
+            try await home.backUp()
+            var left = try await home.perform(SnapshotsRequest())
+            try left.requireAdoptable(bySet: "home", renamed: nil, isChosen: false)
+            try left.requireAdoptable(bySet: "other", renamed: "house", isChosen: false)
+            #expect(throws: Failure.self) { try left.requireAdoptable(bySet: "home", renamed: "house", isChosen: true) }
+            left[0].to = ["a store"]
+            #expect(throws: Failure.self) { try left.requireAdoptable(bySet: "home", renamed: nil, isChosen: false) }
+            try left.requireAdoptable(bySet: "home", renamed: nil, isChosen: true)
+        }
+    }
+
     @Test func theNextBackupCompletesARenameAndAppliesRetention() async throws {
         try await Home.with { home in
             try await home.backUp()

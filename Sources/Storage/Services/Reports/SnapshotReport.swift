@@ -61,4 +61,23 @@ extension [SnapshotReport] {
             .usage, "there are snapshots of another set named \(name); nothing was changed",
             hint: "choose another name, or forget those snapshots first")
     }
+
+    /// Before a set is added. It takes over the snapshots that have its name, and sends them to its destinations.
+    /// - Parameters:
+    ///   - renamed: the present name of a set that had this one before.
+    ///   - isChosen: whether the owner has named the new set's destinations.
+    package func requireAdoptable(bySet name: String, renamed: String?, isChosen: Bool) throws(Failure) {
+        let own = filter { $0.set == name }
+        if let renamed, !own.isEmpty {
+            throw Failure(
+                .usage, "snapshots of \(renamed) still have its former name, \(name); nothing was changed",
+                hint: "choose another name, or wait until `quloud snapshots` lists them under \(renamed)")
+        }
+        guard !isChosen, own.contains(where: { $0.to != nil }) else { return }
+        throw Failure(
+            .usage,
+            "an earlier set named \(name) has left snapshots that go only to some destinations, and the new set would "
+                + "send them everywhere; nothing was changed",
+            hint: "choose another name, or name the destinations with --to, which may be @everywhere")
+    }
 }

@@ -19,6 +19,7 @@ struct AddSetCommand: Command {
         var settings = settings
         (settings.words["name"], settings.words["paths"]) = ([name], try session.existing(paths))
         _ = try session.existing(settings.words["exclude_file"] ?? [])
+        let isChosen = settings.words["to"] != nil
         if settings.words["to"] == [] { settings.words["to"] = nil }
         settings.words["schedule"] = settings.words["schedule"] ?? [Self.usualSchedule]
         let values = try settings.toml(for: ConfigurationKey.backupKeys, session)
@@ -31,8 +32,24 @@ struct AddSetCommand: Command {
             try edit.freeName(name, session.paths)
             edit.append(values)
         }
+        try await requireAdoptableSnapshots(isChosen: isChosen || isDry, session)
         guard try await session.forecast(ofSet: name, isDry: isDry, after: change) else { return }
         try session.show(name, "added", try await session.edit(change))
+    }
+
+    private func requireAdoptableSnapshots(isChosen: Bool, _ session: Session) async throws {
+        let configuration = try session.existingNode().configuration
+        let renamed = configuration.backups.first { $0.formerNames.contains(name) }?.name
+        guard !configuration.backups.contains(where: { $0.name == name }),
+            renamed != nil || (!isChosen && !configuration.stores.isEmpty)
+        else { return }
+        let snapshots: [SnapshotReport]
+        do { snapshots = try await session.perform(SnapshotsRequest()) } catch {
+            // A node that cannot list its snapshots can still be configured.
+            if Failure(explaining: error).kind == .interrupted { throw error }
+            return
+        }
+        try snapshots.requireAdoptable(bySet: name, renamed: renamed, isChosen: isChosen)
     }
 }
 
