@@ -109,6 +109,7 @@ import Testing
             let all = try await fleet.owner.run("backup", "--all")
             #expect(all.exit == .code(1), "\(all)")
             #expect(all.text.contains("the database is away"))
+            #expect(all.text.split(separator: "\n").contains("base"), "\(all)")
             #expect(try String(contentsOfFile: fleet.folder.path + "/after", encoding: .utf8) == "failed\n")
             #expect(try await snapshots(fleet).map(\.set) == ["docs"])
             let status = try await fleet.owner.run("status")

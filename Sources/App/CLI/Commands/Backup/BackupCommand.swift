@@ -278,8 +278,8 @@ extension BackupCommand {
         for set in sets {
             do {
                 let request = BackupRequest(set: set, label: label ?? "", forcesReading: forcesReading)
-                let report = try await session.perform(request)
                 if sets.count > 1, !session.options.quiet { session.output.text("\(set)\n") }
+                let report = try await session.perform(request)
                 try session.conclude(report, text: report.text, report.shortfall)
             } catch {
                 let failure = Failure(explaining: error)
