@@ -86,4 +86,15 @@ import Testing
         #expect(gone?.messages == ["cannot repair 1 chunk: no replica was found (2 paths affected)"])
         #expect(gone?.hint?.contains("run `quloud backup` to store them again") == true)
     }
+
+    @Test func aRepairAsksForTheDiskThatARecoveryHasNotSearched() {
+        let disk = StoreStatus(
+            name: "usb", node: Samples.other, place: "/mnt/usb", state: .unplugged, isReadOnly: false,
+            countsTowardsQuorum: false, isOffSite: false, isFull: false, chunks: 0, sealedBytes: 0, lackingChunks: 2,
+            unprovedChunks: 0, isCurrent: false, dueAt: Samples.now, mayUnplug: true, needsOldPhrase: false,
+            sharesDisk: false, survivesBreakIn: false)
+        let below = with(Samples.heal) { ($0.stillBelow, $0.stores) = (2, [disk]) }.shortfall
+        #expect(below?.messages == ["2 chunks still have too few replicas: the recovery has not searched store usb"])
+        #expect(below?.hint?.hasPrefix("plug it in") == true)
+    }
 }

@@ -73,7 +73,8 @@ extension HealReport {
             let chunks = HumanText.count(stillBelow, "chunk still has", "chunks still have")
             let cause = HumanText.tooFewHolders(
                 offline: offlineHolders ?? [], unusable: unusableHolders, leftOut: leftOutHolders)
-            messages.append("\(chunks) too few replicas: \(cause)")
+            let unsearched = unseenDisk.map { "the recovery has not searched store \(SafeText.line($0.name))" }
+            messages.append("\(chunks) too few replicas: \(unsearched ?? cause)")
         }
         return Failure(
             .partly, messages + (stores?.shortfall?.messages ?? []),
@@ -84,7 +85,14 @@ extension HealReport {
                 : replicaHint)
     }
 
+    /// It may have the chunks that a recovery has not found, and no holder can help with those.
+    private var unseenDisk: StoreStatus? { stores?.first { $0.isAway && $0.isUnseen } }
+
     private var replicaHint: String {
+        if let name = unseenDisk?.name {
+            return "plug it in and try again; if it is gone for good, run "
+                + "`quloud stores remove \(Wording.argument(name))`"
+        }
         if let first = unusableHolders?.first { return offlineHint(first, of: 1, unusable: unusableHolders) }
         return leftOutHolders?.hint
             ?? "add a holder with free space, or bring one back online, and the running node will upload the rest"

@@ -43,7 +43,7 @@ extension UndeleteReport {
         guard missingChunks > 0 else { return nil }
         return Failure(
             .loss,
-            "the snapshot is incomplete: holders have already deleted \(HumanText.count(missingChunks, "chunk"))",
+            "the snapshot is incomplete: no destination has \(HumanText.number(missingChunks)) of its chunks any more",
             hint: "run `quloud repair` to upload the data again from unchanged local files; "
                 + "a restore lists the affected files")
     }
