@@ -39,6 +39,16 @@ import Testing
         }
     }
 
+    @Test func aConversionAsksNoRoomOfTheMembersForADiskOnlySet() async throws {
+        try await ChoosingHome.with { choosing, home in
+            home.settings.pieces = PieceCounts(needed: 1, total: 2)
+            try await choosing.restart()
+            try await home.backUp("films")
+            let report = try await home.perform(ConversionRequest())
+            #expect(report.chunks == 0 && report.newBytes == 0)
+        }
+    }
+
     @Test func aMembersOnlySetStaysOffTheDisks() async throws {
         try await ChoosingHome.with { choosing, home in
             try await choosing.edit("docs") { $0.reach = choosing.reach("@members") }

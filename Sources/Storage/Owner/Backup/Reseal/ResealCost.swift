@@ -49,12 +49,13 @@ package struct ResealCost: Sendable, Equatable {
         }
     }
 
-    /// The chunks that snapshots with equal redundancy need, the safest first.
+    /// The chunks that snapshots with equal redundancy need, the safest first. What stays off the members costs
+    /// them nothing, and is never cut into pieces.
     private static func groups(
         in context: OwnerContext, _ settings: (Snapshot) -> OwnerSettings
     ) async throws -> [(settings: OwnerSettings, chunks: ChunkSet)] {
         var groups: [(settings: OwnerSettings, chunks: ChunkSet)] = []
-        for snapshot in try await context.catalog.allSnapshots().reversed() {
+        for snapshot in try await context.catalog.allSnapshots().reversed() where snapshot.notes.reach.includesMembers {
             let wanted = settings(snapshot)
             let needed = try await SnapshotChunks(snapshot, in: context).content.known
             let same = groups.firstIndex { $0.settings.pieces == wanted.pieces && $0.settings.copies == wanted.copies }
