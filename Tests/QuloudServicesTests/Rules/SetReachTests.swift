@@ -185,6 +185,18 @@ import Testing
         }
     }
 
+    @Test func theAlarmAboutALostSetSaysHowToDoWithoutIt() async throws {
+        try await ChoosingHome.with { choosing, home in
+            try await home.backUp("films")
+            var report = try await home.perform(StatusRequest())
+            var films = try await choosing.item("films")
+            (films.survivesMachineLoss, films.lostBytes) = (false, 1)
+            report.owner?.recoverability?.items = [films]
+            let finding = report.examined(.current).findings.first { $0.name == .notRestorable }
+            #expect(finding?.hint.contains("forget its snapshots") == true)
+        }
+    }
+
     @Test func aRecoveryLearnsTheReachWithoutSettings() async throws {
         try await ChoosingHome.with { choosing, home in
             try await choosing.edit("docs") { $0.paths.append("/films/long") }

@@ -110,7 +110,8 @@ extension Recoverability.Item {
             // Lost chunks have a finding of their own until the owner accepts the loss. The newest backup stays broken.
             return Finding(
                 .attention, .notRestorable, of: name, "the latest backup of \(title) cannot be fully recovered",
-                hint: "\(hasNoOriginal ? Self.storeAgain : "back it up again, or run `quloud repair`"); \(list)")
+                hint: "\(hasNoOriginal ? Self.storeAgain : "back it up again, or run `quloud repair`"); "
+                    + "if you no longer need it, forget its snapshots; \(list)")
         }
         let what = isRestorable ? "could not be recovered if this machine were lost" : "cannot be restored right now"
         guard spareHolders < 0 else {
