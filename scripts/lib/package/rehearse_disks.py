@@ -13,7 +13,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 sys.path.insert(0, str(ROOT / "Tests/Interop"))
 sys.path.insert(0, str(Path(__file__).parent))
-from fleet import Failed as NotSo
+from fleet import Failed as NotSo  # type: ignore[import-not-found]
 from fleet import check
 from machine import Failed, Machine, debian, private_network, run, why_not
 

@@ -44,7 +44,7 @@ extension Recoverability {
             canBeFixed
             ? "run `quloud repair` to copy it off site"
             : !exposed.contains(where: \.goesToMembers)
-                ? "give the set a destination elsewhere with `quloud sets edit NAME --to`"
+                ? "give the set one more destination; `quloud sets edit` needs `--to` for that and for each present one"
                 : site.isEmpty
                     ? "add a bucket or a member, or unplug a disk that is marked --off-site and keep it elsewhere"
                     : "add a holder at another site"
@@ -164,8 +164,8 @@ extension [Recoverability.Item] {
         let parts = compactMap { item in
             item.to.map { names in
                 let places = names.map { $0 == Reach.membersName ? "the members" : SafeText.line($0) }
-                return
-                    "\(item.title) is on \(places.isEmpty ? "a store that was removed" : Wording.enumeration(places))"
+                guard !places.isEmpty else { return "\(item.title) was meant for a store that was removed" }
+                return "\(item.title) is on \(Wording.enumeration(places))"
             }
         }
         return parts.isEmpty ? nil : parts.joined(separator: "; ")
