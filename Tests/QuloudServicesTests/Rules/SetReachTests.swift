@@ -231,6 +231,17 @@ import Testing
         }
     }
 
+    @Test func aRecoveryDoesNotWaitForMoreMembersToBringADisksSet() async throws {
+        try await ChoosingHome.with { choosing, home in
+            for set in ["docs", "films"] { try await home.backUp(set) }
+            choosing.places["usb"]?.setPlugged(false)
+            home.loseMachine()
+            try await choosing.restart()
+            let report = try await home.perform(RecoverRequest(wait: .seconds(600)))
+            #expect(report.missingChunks > 0 && report.seconds < 300, "\(report.seconds)")
+        }
+    }
+
     @Test func aPartialSnapshotKeepsTheReach() async throws {
         try await ChoosingHome.with { choosing, home in
             for number in 10..<30 { home.tree.write("/films/\(number)", testBytes(100_000, seed: UInt64(number + 90))) }

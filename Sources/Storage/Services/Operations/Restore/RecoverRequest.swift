@@ -39,7 +39,9 @@ package struct RecoverRequest: Operation {
             do {
                 let result = try await attempt(in: node, early: early, emit: emit)
                 if await owner.openStoresOfEarlierPhrases() { continue }
-                if !result.isWhole, try await wait.untilAnotherCame() { continue }
+                if try await result.mayGainFromHolders(in: owner.context), try await wait.untilAnotherCame() {
+                    continue
+                }
                 var report = RecoverReport(result, first: early.value, took: owner.context.time.uptime - start)
                 try await report.addSources(of: result, in: node)
                 let isShort = !result.isWhole || report.missingReplicas != nil || report.awaited != nil
@@ -73,6 +75,18 @@ extension NodeServices {
 
 extension RecoverResult {
     fileprivate var isWhole: Bool { missingChunks == 0 && unlearnt == 0 && !isListLost }
+
+    /// A set that stays off the members is missing however many of them come. Then only the holders that the history
+    /// names are worth waiting for.
+    fileprivate func mayGainFromHolders(in context: OwnerContext) async throws -> Bool {
+        guard !isWhole else { return false }
+        guard unlearnt == 0, !isListLost, snapshots.contains(where: { !$0.notes.reach.includesMembers }) else {
+            return true
+        }
+        let entries = try await context.catalog.recovery()?.entries ?? []
+        let holders = Set(entries.filter { $0.source.kind == .member }.map(\.source.id))
+        return holders.isEmpty || !holders.isSubset(of: heard.subtracting(unanswered).subtracting(late))
+    }
 }
 
 extension RestoreRequest {
