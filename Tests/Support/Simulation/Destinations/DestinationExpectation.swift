@@ -66,7 +66,7 @@ struct DestinationExpectation: Sendable {
         case .away where isDisk: Self(.all, cause: ["unplugged"], remedy: ["plug"])
         case .away: Self(.all, cause: ["could not connect"], remedy: ["network"], untrue: ["unplugged"])
         case .unresponsive: Self(.all, cause: silence, remedy: ["check", "mount"], untrue: ["is unplugged"])
-        case .full: Self(.writes, cause: ["full"], remedy: ["free", "quota"], untrue: absence)
+        case .full: Self(.writes, cause: ["full"], remedy: ["free", "quota", "make room"], untrue: absence)
         case .readOnly where isDisk: Self(.writes, cause: ["read-only"], remedy: ["read-write"], untrue: absence)
         case .readOnly: Self(.writes, cause: ["read-only", "403"], remedy: ["permissions"], untrue: absence)
         case .emptied: Self(.all, cause: ["emptied", "no longer contains"], remedy: ["add"], untrue: absence)
