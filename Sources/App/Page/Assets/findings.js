@@ -1,6 +1,7 @@
 // Each finding with the buttons that deal with it.
 import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
 import { address, advice, h, prose, row } from "./dom.js";
+import { hasNetwork } from "./features.js";
 import { icon } from "./icons.js";
 import { restoreEverythingButton, restoreSelections } from "./restoring.js";
 import { applied } from "./saving.js";
@@ -27,7 +28,9 @@ export const audit = work("Audit now", "audit", "the audit has started");
 export const drill = work("Test a restore", "drill", "the restore drill has started");
 export const resume = work("Resume", "resume", "background work has resumed");
 const heal = work("Repair now", "heal", "the repair has started");
-const [friends, settings, sharing] = [link("Open Members", "friends"), link("Open Settings", "settings"), link("Open Sharing", "sharing")];
+const [settings, sharing] = [link("Open Settings", "settings"), link("Open Sharing", "sharing")];
+/** @type {Remedy} */
+const friends = (about, finding) => hasNetwork() && link("Open Members", "friends")(about, finding);
 
 /** @type {Remedy} */
 const rehearse = (about) => button("Rehearse again", () => start("rehearse", { destinations: [about] }, "the rehearsal has started"));
@@ -124,7 +127,8 @@ const REMEDIES = [
   ["recovery_waits", goOnWithout],
   ["chunks_lost", heal, acceptLoss],
   ["snapshots_unlearnt leases_ended head_thin logs_stuck settings_unsaved", heal],
-  ["chunks_below_quorum not_restorable site_only redundancy_weak", heal, friends],
+  ["chunks_below_quorum not_restorable redundancy_weak", heal, friends],
+  ["site_only", () => hasNetwork() && heal(), friends, settings],
   ["holder_full", heal, prune, friends],
   ["replicas_suspect replicas_unproved audit_failed", audit],
   ["drill_old drill_unfinished", drill],

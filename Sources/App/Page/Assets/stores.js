@@ -133,6 +133,7 @@ async function replace({ name }) {
   /** @type {{ warnings: string[] }} */
   const { warnings } = await ask(`Replace ${name}`, [
     h("p", {}, `The new store takes the place of ${name} in your sets, and gets its options and every snapshot. The node removes ${name} only after it has checked the new one, and deletes nothing from it.`),
+    quiet("Forgotten snapshots are not copied, so undelete any that you want first."),
     choice("New store", "by", [[NEW_DISK, "A new disk", `Plug it in, and leave ${name} connected.`], ...options]),
   ], "Replace", async (answers) => {
     // A second attempt must not add the disk again.
