@@ -169,7 +169,7 @@ import Testing
         ("forget --keep-last 0", "this policy has no rule, because every count is 0"),
         ("forget --keep-daily all", "--keep-daily: \"all\" is not a number from 0 to 100000"),
         ("forget 3f -n", "--dry-run applies only to --policy and the --keep options"),
-        ("sets rename a", "sets: unknown action \"rename\""), ("sets add a", "sets needs PATH"),
+        ("sets rebuild a", "sets: unknown action \"rebuild\""), ("sets add a", "sets needs PATH"),
         ("sets edit a", "sets edit needs an option that says what to change"),
         ("sets add a b --add-path c", "--add-path does not apply to `quloud sets add`"),
         ("sets remove a --keep-daily 1", "--keep-daily does not apply to `quloud sets remove`"),

@@ -47,11 +47,17 @@ struct WordScanner {
 
     private init(rest: ArraySlice<RawText>) { self.rest = rest }
 
+    private var ownOptions: [Option] {
+        result.positionals.first.flatMap { CommandDefinition.named($0.text) }?.options ?? []
+    }
+
     private mutating func long(_ word: RawText) throws(UsageError) {
         let parts = word.bytes.dropFirst(2).split(
             separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
         let name = RawText(bytes: parts[0]).text
-        guard let option = Self.options.first(where: { $0.name == name }) else {
+        // Before the command is known, a value that is a path for any command need not be UTF-8.
+        let known = ownOptions + Self.options.filter(\.isRaw) + Self.options
+        guard let option = known.first(where: { $0.name == name }) else {
             throw unknownOption("--\(name)")
         }
         try add(option, inline: parts.count > 1 ? RawText(bytes: parts[1]) : nil)
@@ -62,8 +68,7 @@ struct WordScanner {
         var letters = word.bytes.dropFirst()
         while let letter = letters.first {
             // The command's own letters come first: -i is --include for restore, as in restic.
-            let own = result.positionals.first.flatMap { CommandDefinition.named($0.text) }?.options ?? []
-            guard let option = (own + Self.options).first(where: { $0.letter?.asciiValue == letter }) else {
+            guard let option = (ownOptions + Self.options).first(where: { $0.letter?.asciiValue == letter }) else {
                 throw unknownOption("-\(String(decoding: letters, as: UTF8.self).prefix(1))")
             }
             letters = letters.dropFirst()
