@@ -9,8 +9,8 @@ import Testing
 extension SystemTests {
     /// Neither a recovery nor a new head pays for the whole history.
     @Suite struct LongHistoryTests {
-        private func owner(in world: World) throws -> TestOwner {
-            try world.owner {
+        private func owner(in world: World, entropy: any Entropy = SystemEntropy()) throws -> TestOwner {
+            try world.owner(entropy: entropy) {
                 $0.quorum = 1
                 $0.manifestSizes = ChunkSizes(least: 256, average: 512, most: 2048)
             }
@@ -30,7 +30,8 @@ extension SystemTests {
         private func manifestReads(toRecover count: Int) async throws -> Int {
             var reads = 0
             try await World.with(holders: 1) { world, _ in
-                let first = try owner(in: world)
+                // The keys decide where manifests are cut, and with some a changed record moves many later cuts.
+                let first = try owner(in: world, entropy: SeededEntropy(seed: 1))
                 let snapshots = try await backUp(count, with: first)
                 let again = try owner(in: world)
                 let result = try await again.recover()
