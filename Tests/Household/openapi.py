@@ -103,4 +103,5 @@ class Client:
         if schema := described["content"][kind].get("schema"):
             validate(answer.json, schema, f"the answer to {name}")
         for header, about in described.get("headers", {}).items():
-            validate(answer.headers[header], about["schema"], f"{header} of {name}")
+            if about.get("required") or header in answer.headers:
+                validate(answer.headers[header], about["schema"], f"{header} of {name}")
