@@ -152,7 +152,7 @@ class Days:
         self._press("Restore", SHARE, "Select f10")
         self.usb.unplug()
         self.user.press("Download")
-        self.user.sees("That did not work.*usb")
+        self.user.sees("That did not work.*f10.*disk is unplugged")
         self._picture("download")
         self.user.press("Close")
         self.usb.plug(self.nas, "/mnt/usb")
