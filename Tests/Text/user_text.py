@@ -142,32 +142,41 @@ def a_cut_archive_does_not_pass_for_whole(nodes, client):
         return {path: path.stat().st_size for path in (nodes.folder / "mira/data/blobs").glob("*/*")}
 
     def download(proxy, kind="tar"):
-        url = f"http://{proxy}/quloud{address_of(client, folder, kind)}"
+        # The links name the latest snapshot, and date from before the damage, which a new link would find.
+        url = f"http://{proxy}/quloud{links[kind]}"
         return subprocess.run(["curl", "--noproxy", "*", "--silent", "--fail", url], capture_output=True, check=False)
 
     def unpacks(archive):
         readers = [subprocess.run([tar, "-tf", "-"], input=archive, capture_output=True, check=False) for tar in ("tar", "bsdtar")]
         return [reader.returncode == 0 for reader in readers]
 
+    def damage():
+        """A new file each time: a download of what is known to be damaged is refused before it begins."""
+        before = packs()
+        backed_up(nodes, "films", {"b": os.urandom(128 << 10)})
+        # Or the node would repair it.
+        (folder / "b").unlink()
+        for pack, size in packs().items():
+            if size > before.get(pack, 0) + 100_000:
+                with open(pack, "r+b") as file:
+                    file.seek((before.get(pack, 0) + size) // 2)
+                    file.write(bytes(100))
+
     # Each is one chunk and whole blocks of tar, so the cut falls between two members.
     folder = backed_up(nodes, "films", {f"a{number}": os.urandom(128 << 10) for number in range(40)})
     manual, earlier = start_nginx(nodes, client)
+    links = {kind: address_of(client, folder, kind) for kind in ("tar", "zip")}
     whole = download(manual)
     check(whole.returncode == 0 and all(unpacks(whole.stdout)), "a folder comes through nginx")
-    before = packs()
-    backed_up(nodes, "films", {"b": os.urandom(128 << 10)})
-    # Or the node would repair it.
-    (folder / "b").unlink()
-    for pack, size in packs().items():
-        if size > before.get(pack, 0) + 100_000:
-            with open(pack, "r+b") as file:
-                file.seek((before.get(pack, 0) + size) // 2)
-                file.write(bytes(100))
     for kind in "tar", "zip":
+        damage()
         cut = download(manual, kind)
         check(cut.returncode != 0, f"with the manual's block, curl fails on a damaged {kind} after {len(cut.stdout)} bytes")
-    cut = download(earlier).stdout
-    check(not any(unpacks(cut)), f"over HTTP/1.0, tar fails on the {len(cut)} bytes")
+    damage()
+    cut = download(earlier)
+    # The node refuses at once if its read-ahead has met the damage already.
+    check(cut.returncode != 0 or not any(unpacks(cut.stdout)), f"over HTTP/1.0, tar fails on the {len(cut.stdout)} bytes")
+    damage()
     check(not any(unpacks(nodes.attempt("dump", "latest", str(folder)).stdout)), "and so it does behind dump")
 
 
