@@ -93,6 +93,8 @@ def story(internet):
         before = packs()
         readme.start(garden)
         garden.sudo("quloud stores convert cloud")
+        # No store catches up while the recovery waits for a holder.
+        garden.sudo("quloud recover --without hub", (0, 3))
         eventually("it is complete", lambda: garden.json("quloud stores")[0]["isCurrent"])
         hub.sudo("quloud friends remove bucket --force")
         expect(packs() - before < 500_000, "the data was not uploaded again")

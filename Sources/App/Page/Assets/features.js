@@ -1,6 +1,6 @@
 // Which parts of the web UI an owner sees: those that are set up, and those that they have asked for.
 import { get } from "./api.js";
-import { address, card, h, settingRow } from "./dom.js";
+import { address, card, h, quiet, row } from "./dom.js";
 import { access, overview } from "./state.js";
 
 /** Sections that were opened since the page was loaded, or that were found in use. */
@@ -45,7 +45,8 @@ export async function findSharing() {
 /** @type {() => Child} */
 export function moreFeaturesCard() {
   /** @type {(section: string, label: string, text: string, action: string) => Child} */
-  const offer = (section, label, text, action) => !isShown(section) && settingRow(label, text, h("a.button", { href: address(section) }, action));
+  const offer = (section, label, text, action) => !isShown(section) &&
+    h("li.stack", {}, h("div", {}, h("h3", {}, label), quiet(text)), row(h("a.button", { href: address(section) }, action)));
   const offers = [
     offer("friends", "Friends", "Back up to a friend's machine, or to a second one of your own.", "Back up with friends"),
     hasNetwork() && offer("sharing", "Sharing", "Give a member some files, or leave your keys with trustees.", "Open Sharing"),
