@@ -239,7 +239,7 @@ class Days:
         self._as_root(self.user.text("dialog .copyable code"))
         expect(self.nas.path("/etc/samba/it's here.conf").read_text() == "saved", "the command works as printed")
         expect([path.read_text() for path in self.nas.path("/etc").rglob(".quloud-aside/**/*.conf")] == ["broken"], "and keeps the old file")
-        self._press("Cancel", "Cancel")
+        self._press("Back", "Cancel")
 
     def the_staging_folder_is_emptied(self):
         self.nas.namespaces.shell("install -o quloud -d /srv/quloud-restored/old; install -o quloud /etc/hosts /srv/quloud-restored/old")
