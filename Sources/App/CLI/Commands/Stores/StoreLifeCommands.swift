@@ -44,7 +44,8 @@ struct ReplaceStoreCommand: Command {
         }
         let stores = try session.existingNode().configuration.stores
         for warning in try await changes.beginReplacing(old, by: new) { session.output.warning(warning) }
-        session.output.note("forgotten snapshots are not copied; `quloud undelete` works until the old store is removed")
+        session.output.note(
+            "forgotten snapshots are not copied; `quloud undelete` works until the old store is removed")
         session.output.note("copying and checking; if you interrupt this, the running node goes on by itself")
         let status = try await changes.finishReplacing(by: new) { _ in }
         guard try !session.existingNode().configuration.stores.contains(where: { $0.name == old }) else {
