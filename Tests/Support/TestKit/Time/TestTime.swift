@@ -12,11 +12,16 @@ package final class TestTime: TimeSource {
     private let start = ContinuousClock.now
     private let startedAt: Timestamp
 
-    package init() {
+    /// Noon UTC on Wednesday, 2 September 2026. Schedules and retention depend on the calendar, and a test must not.
+    private static let virtualStart = Timestamp(milliseconds: 1_788_350_400_000)
+
+    private static var realNow: Timestamp {
         var moment = timespec()
         clock_gettime(CLOCK_REALTIME, &moment)
-        startedAt = Timestamp(milliseconds: Int64(moment.tv_sec) * 1000 + Int64(moment.tv_nsec) / 1_000_000)
+        return Timestamp(milliseconds: Int64(moment.tv_sec) * 1000 + Int64(moment.tv_nsec) / 1_000_000)
     }
+
+    package init() { startedAt = VirtualScheduler.current == nil ? Self.realNow : Self.virtualStart }
 
     /// For a test that would take minutes, or fail now and then, by the real clock.
     package static var virtual: TestTime {
