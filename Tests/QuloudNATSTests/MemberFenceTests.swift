@@ -195,7 +195,8 @@ import Testing
         #expect(try await heard.next(until: nil)?.subject == "quloud.v2.end", "nothing crosses the accounts")
 
         let system = try await NATSConnection.connect(await broker.settings(in: .system))
-        let clients = try await ServerClient.newest(2, over: system)
+        // Another test's client may still be dialling this port.
+        let clients = try await ServerClient.newest(64, over: system)
         #expect(clients.contains { $0.account == "strangers" && $0.authorizedUser == logins[0].key }, "\(clients)")
         try await broker.admit(strangers: [], linkPasswords: [])
         #expect((try? line.isTaken("")) != true, "an expelled stranger is cut off")
