@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudFiles
+import QuloudSystem
 import QuloudTestKit
 import Testing
 
@@ -66,6 +67,28 @@ import Testing
         call.end(.success(7))
         #expect(watchdog.delay.value == nil)
         #expect(try await watchdog.run { $0.end(.success(3)) } == 3)
+    }
+
+    /// The watchdog wakes the oldest caller first, so a thread that cancels the newest first meets it on the way.
+    @Test(.timeLimit(.minutes(10))) func callersThatAreCancelledAtTheDeadlineDoNotDeadlockIt() async throws {
+        let watchdog = DiskWatchdog("/mnt/usb", time: time)
+        var blocked: [(DiskWatchdog.Call<Int>, Task<Int, any Error>)] = []
+        for _ in 0..<200 { blocked.append(try await block(watchdog)) }
+        let callers = blocked.map(\.1)
+        await pass(seconds: 59)
+        let isWatching = Promise<Void>()
+        BlockingPool(label: "test.cancel", width: 1).submit {
+            isWatching.fulfil(.success(()))
+            while watchdog.delay.value?.cause != .unresponsive {}
+            for caller in callers.reversed() { caller.cancel() }
+        }
+        try await isWatching.value()
+        await tick()
+        for caller in callers {
+            let error = await #expect(throws: BlobStoreError.self) { try await caller.value }
+            #expect(error?.cause == .unresponsive)
+        }
+        for (call, _) in blocked { call.end(.success(0)) }
     }
 
     @Test func readsDoNotPutOffTheDeadlineOfABlockedWrite() async throws {

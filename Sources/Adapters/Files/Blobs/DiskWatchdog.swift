@@ -39,9 +39,12 @@ package final class DiskWatchdog: Sendable {
     }
 
     private struct Caller {
-        var isCancelled: Bool
+        let cancellation: Cancellation
         let fail: @Sendable (BlobStoreError) -> Void
     }
+
+    /// Not in `state`: a cancellation handler holds its task's lock, and tasks are woken while `state` is locked.
+    private final class Cancellation: Sendable { let hasHappened = Atomic(false) }
 
     private struct State {
         var lastID = 0
@@ -94,15 +97,16 @@ package final class DiskWatchdog: Sendable {
             state.lastID += 1
             return state.lastID
         }
+        let cancellation = Cancellation()
         let result: Result<Value, BlobStoreError> = await withTaskCancellationHandler {
             await withCheckedContinuation { caller in
-                guard admit(id, access, fail: { caller.resume(returning: .failure($0)) }) else {
+                guard admit(id, access, cancellation, fail: { caller.resume(returning: .failure($0)) }) else {
                     return caller.resume(returning: .failure(unresponsive))
                 }
                 start(Call(id: id, watchdog: self, caller: caller))
             }
         } onCancel: {
-            state.withLock { $0.callers[id]?.isCancelled = true }
+            cancellation.hasHappened.store(true, ordering: .relaxed)
         }
         return try result.get()
     }
@@ -134,12 +138,14 @@ package final class DiskWatchdog: Sendable {
         return BlobStoreError(.absent, "\(place) has not responded for over \(seconds) s", cause: .unresponsive)
     }
 
-    private func admit(_ id: Int, _ access: Access, fail: @escaping @Sendable (BlobStoreError) -> Void) -> Bool {
+    private func admit(
+        _ id: Int, _ access: Access, _ cancellation: Cancellation, fail: @escaping @Sendable (BlobStoreError) -> Void
+    ) -> Bool {
         state.withLock { state in
             guard !state.isUnresponsive else { return false }
             state.running.append(id)
             if access == .write { state.writing.insert(id) }
-            state.callers[id] = Caller(isCancelled: Task.isCancelled, fail: fail)
+            state.callers[id] = Caller(cancellation: cancellation, fail: fail)
             if !state.isTicking { Task { await keepTime() } }
             state.isTicking = true
             return true
@@ -216,7 +222,9 @@ package final class DiskWatchdog: Sendable {
     private func releaseCallers(_ state: inout State) {
         let isSlow = state.sinceCallAdvanced >= MediumDeadline.busy
         for id in state.running {
-            guard let caller = state.callers[id], state.isUnresponsive || isSlow && caller.isCancelled else { continue }
+            guard let caller = state.callers[id] else { continue }
+            let isCancelled = caller.cancellation.hasHappened.load(ordering: .relaxed)
+            guard state.isUnresponsive || isSlow && isCancelled else { continue }
             state.callers[id] = nil
             caller.fail(state.isUnresponsive ? unresponsive : busy)
         }
