@@ -9,6 +9,7 @@ import QuloudSystem
 package final class FileRestoreTree: RestoreTree {
     private let folder: RestoreFolder
     private let pool = BlockingPool(label: "quloud.restore", width: 4)
+    private let readOnly = ReadOnlyFolders()
 
     /// Opens the folder at `root`, made with its parents where missing; a few blocking calls.
     /// - Parameter overwrite: entries in the way are replaced, except directories that are not empty.
@@ -24,8 +25,14 @@ package final class FileRestoreTree: RestoreTree {
 
     package func makeDirectory(_ path: TreePath, isReset: Bool) async throws(TreeError) -> DirectoryOrigin {
         guard path != .base else { return folder.isNew ? .made : .found }
-        return try await pool.run { [folder] () throws(TreeError) in
+        return try await pool.run { [folder, readOnly] () throws(TreeError) in
             let (directory, name) = try folder.place(path)
+            let old = try? directory.status(of: name)
+            if old?.kind != .directory {
+                readOnly.admit(path, in: folder)
+            } else if let old, !isReset {
+                readOnly.note(old, at: path)
+            }
             do throws(Errno) {
                 try Self.begin(name, in: directory)
                 return .made
@@ -150,9 +157,10 @@ package final class FileRestoreTree: RestoreTree {
         _ path: TreePath, _ attributes: EntryAttributes,
         _ make: @escaping @Sendable (FileDescriptor, [UInt8]) throws(Errno) -> AttributeWriter.Target
     ) async throws(TreeError) -> [String] {
-        try await pool.run { [folder] () throws(TreeError) in
+        try await pool.run { [folder, readOnly] () throws(TreeError) in
             let (directory, name) = try folder.place(path)
             try folder.refuseTaken(name, in: directory)
+            readOnly.admit(path, in: folder)
             let temporary = RestoreNames.temporary()
             let made: AttributeWriter.Target
             do throws(Errno) {
@@ -171,7 +179,8 @@ package final class FileRestoreTree: RestoreTree {
 
     @discardableResult
     package func makeHardLink(_ path: TreePath, to original: TreePath) async throws(TreeError) -> [String] {
-        try await pool.run { [folder, pool] () throws(TreeError) in
+        try await pool.run { [folder, pool, readOnly] () throws(TreeError) in
+            readOnly.admit(path, in: folder)
             let (directory, name) = try folder.place(path)
             let (originalDirectory, originalName) = try folder.place(original)
             do throws(Errno) {
@@ -234,15 +243,17 @@ package final class FileRestoreTree: RestoreTree {
     package func makeFile(
         _ path: TreePath, size: Int64, continuing part: (any SourceFile)?
     ) async throws(TreeError) -> any RestoreFile {
-        try await pool.run { [folder, pool] () throws(TreeError) in
-            try FileRestoreFile(path, size: size, continuing: part as? FilePart, in: folder, pool: pool)
+        try await pool.run { [folder, pool, readOnly] () throws(TreeError) in
+            readOnly.admit(path, in: folder)
+            return try FileRestoreFile(path, size: size, continuing: part as? FilePart, in: folder, pool: pool)
         }
     }
 
     package func makeFiles(_ files: [SmallFile]) async -> [Result<[String], TreeError>] {
-        await pool.run { [folder, pool] in
+        await pool.run { [folder, pool, readOnly] in
             files.map { file in
                 Result { () throws(TreeError) in
+                    readOnly.admit(file.path, in: folder)
                     let restored = try FileRestoreFile(file.path, in: folder, pool: pool, early: false)
                     try restored.writeNow(file.content)
                     return try restored.finishNow(size: Int64(file.content.count), attributes: file.attributes)
@@ -254,9 +265,10 @@ package final class FileRestoreTree: RestoreTree {
     package func finishDirectory(
         _ path: TreePath, origin: DirectoryOrigin, attributes: EntryAttributes?
     ) async throws(TreeError) -> [String] {
-        try await pool.run { [folder] () throws(TreeError) in
+        try await pool.run { [folder, readOnly] () throws(TreeError) in
             let directory = try folder.directory(path)
             if origin != .made { _ = folder.clean(directory, at: path) }
+            try TreeError.catching { () throws(Errno) in try readOnly.close(path) }
             return attributes.map { AttributeWriter.apply($0, to: .open(directory)) } ?? []
         }
     }
