@@ -87,6 +87,21 @@ struct EmbeddedBrokerTests {
         #expect(log.ranges(of: "Reloaded server configuration").count == 1)
     }
 
+    /// A cluster's routes come up just then.
+    @Test(arguments: NATSServers.all)
+    func aRestartedServerIsNotReloadedWithTheMembersThatItHas(_ binary: String) async throws {
+        let folder = try TestFolder()
+        var config = Self.config(binary, folder)
+        config.members = []
+        let broker = EmbeddedBroker(config)
+        try await broker.start()
+        try await broker.restart(in: nil)
+        try await broker.admit([], isDoorOpen: false)
+        await broker.stop()
+        let log = try String(contentsOfFile: config.directory + "/broker.log", encoding: .utf8)
+        #expect(log.contains("Server is ready") && !log.contains("Reloaded server configuration"))
+    }
+
     /// A file where the server wants a folder: it would end at once, for ever.
     @Test(arguments: NATSServers.all)
     func aServerThatCannotUseItsStoreBeginsWithAnEmptyOne(_ binary: String) async throws {

@@ -13,6 +13,7 @@ struct UnableBrokerTests {
         (10047, "insufficient storage", "reached its storage limit"),
         (10023, "insufficient resources", "reached its storage limit"), (10118, "stream is offline", "too few servers"),
         (10008, "JetStream system temporarily unavailable", "too few servers"),
+        (0, "raft: not leader", "too few servers"),
     ])
     func whatTheServerSaysBecomesWords(_ code: Int, _ detail: String, _ words: String) {
         let error = FabricError(NATSError(.api(code: 503, errorCode: code), "publish to", "a", detail: detail))

@@ -39,7 +39,7 @@ package actor EmbeddedBroker {
     private var watcher: Task<Void, Never>?
     private var trimmer: Task<Void, Never>?
     private var stopping = false
-    /// The configuration and certificates of the last reload that the server confirmed.
+    /// The configuration and certificates that the server is known to have read.
     private var loaded: [ServerFile: [UInt8]] = [:]
     private let reloading = AsyncLock()
     private var checkup = ServerCheckup()
@@ -116,7 +116,7 @@ package actor EmbeddedBroker {
         // A server that starts reads the newest files by itself.
         guard case .running = state, let child else { return }
         let inputs = try serverFiles()
-        // A reload checks the login of every client again.
+        // A reload checks every login again. Before 2.9.17, it can also lose subscriptions that a route is sending.
         guard inputs != loaded else { return }
         loaded = [:]
         try await put(inputs)
@@ -267,8 +267,9 @@ package actor EmbeddedBroker {
     private func launchOnce() async throws(BrokerError) -> any ServerProcess {
         guard let binary, !stopping else { throw BrokerError(.stopped, "stopped") }
         var launched = config
-        try await put(serverFiles())
-        loaded = [:]
+        let inputs = try serverFiles()
+        try await put(inputs)
+        loaded = inputs
         let program: FileDescriptor
         do { program = try .open(Array(binary.path.utf8), O_RDONLY) } catch {
             throw BrokerError(.cannotStart, "cannot read \(binary.path): \(error.message)")
@@ -284,6 +285,7 @@ package actor EmbeddedBroker {
             // Members may have changed while it started.
             while config != launched {
                 launched = config
+                loaded = [:]
                 try await put(serverFiles())
                 child.signal(SIGHUP)
             }

@@ -80,6 +80,8 @@ extension NATSError {
     /// The stream is there, and has no leader: too few servers of its cluster are.
     var saysLeaderless: Bool {
         switch kind {
+        // A server that loses the leadership while it stores a message sends Raft's own error, without a code.
+        case .api(503, 0): detail.contains("not leader")
         case .api(_, let code): JetStreamErrorCode.leaderless.contains(code)
         default: false
         }
