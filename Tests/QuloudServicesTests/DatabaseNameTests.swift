@@ -53,6 +53,22 @@ import Testing
         #expect(chosen?.map { String(decoding: $0.path, as: UTF8.self) } == path.map { [$0] })
     }
 
+    @Test func aMissingNameMayBeThatOfADump() {
+        let failure = #expect(throws: Failure.self) { try choose("immich") }
+        #expect(failure?.message == "no snapshot contains an SQLite database named immich")
+        #expect(failure?.hint?.contains("Restore a dump") == true)
+    }
+
+    @Test func dumpsThatAreNotRestoredAreNamed() throws {
+        let path = "/srv/quloud-dumps/postgresql-local/immich.sql"
+        let snapshots = try [version(path, set: "photos"), version("/srv/quloud-dumps.old/a.sql", set: "other")]
+            .map(\.snapshot)
+        let notes = ServerDump.newest(in: snapshots).map(\.unrestored)
+        #expect(notes.map(\.subject) == [path])
+        #expect(notes.first?.isWarning == true)
+        #expect(notes.first?.text.contains("`quloud dump \(snapshots[0].id.short) \(path)`") == true)
+    }
+
     @Test(arguments: ["mail", "ate.db", "none"]) func whatIsNotClearIsSaid(typed: String) {
         let failure = #expect(throws: Failure.self) { try choose(typed) }
         #expect(failure?.kind == (typed == "mail" ? .usage : .notFound))

@@ -51,8 +51,6 @@ struct DatabaseName: Sendable {
                     hint: "give more of the path, such as \(PathText.text(paths[0]))")
             }
         }
-        throw Failure(
-            .notFound, "no snapshot contains a database named \(typed)",
-            hint: "run `quloud database list` to see the databases, or `quloud find` to search for other files")
+        throw Failure.noDatabase(named: typed)
     }
 }

@@ -33,11 +33,7 @@ package struct DatabaseDrillRequest: Operation {
             versions += try await DatabaseService(owner).versions(of: DatabaseName(typed, from: directory)).suffix(1)
         }
         if databases.isEmpty { versions = try await DatabaseService(owner).databases() }
-        guard !versions.isEmpty else {
-            throw Failure(
-                .notFound, "no snapshot contains a database",
-                hint: "back up a folder that contains one; SQLite databases are detected automatically")
-        }
+        guard !versions.isEmpty else { throw Failure.noDatabase() }
         return versions
     }
 }

@@ -35,6 +35,7 @@ package struct DatabaseRestoreRequest: Operation {
             let place = isFolder ? target + [UInt8(ascii: "/")] + name : target
             return [try await restore(versions[0], to: place, in: node, emit: emit)]
         }
+        for dump in try await DatabaseService(owner).dumps(before: end) { emit(OperationEvent(dump.unrestored)) }
         var reports: [DatabaseRestoreReport] = []
         for version in versions {
             let place = target + version.path
@@ -50,11 +51,12 @@ package struct DatabaseRestoreRequest: Operation {
         return reports
     }
 
+    private var end: Timestamp? { before.map { Timestamp(milliseconds: $0) } }
+
     private func chosen(_ owner: OwnerService) async throws -> [DatabaseVersion] {
-        let end = before.map { Timestamp(milliseconds: $0) }
         guard let database else {
             let all = try await DatabaseService(owner).databases(before: end)
-            guard !all.isEmpty else { throw Failure(.notFound, "no snapshot contains a database") }
+            guard !all.isEmpty else { throw Failure.noDatabase() }
             return all
         }
         let versions = try await DatabaseService(owner).versions(of: DatabaseName(database, from: directory))

@@ -12,9 +12,7 @@ package struct DatabaseService: Sendable {
     /// Every database in the newest snapshot of each set, and of whatever was backed up without one, in order of their paths.
     /// - Parameter end: what was backed up from then on does not count.
     func databases(before end: Timestamp? = nil) async throws -> [DatabaseVersion] {
-        let known = try await context.catalog.snapshots().filter { snapshot in
-            !snapshot.isOfObject && end.map { snapshot.createdAt < $0 } ?? true
-        }
+        let known = try await snapshots(before: end)
         var databases: [SystemPath: DatabaseVersion] = [:]
         for snapshot in known.newestOfEach {
             for saved in try await owner.browser.databases(in: snapshot) {
@@ -23,6 +21,16 @@ package struct DatabaseService: Sendable {
             }
         }
         return databases.values.sorted { $0.path.lexicographicallyPrecedes($1.path) }
+    }
+
+    func dumps(before end: Timestamp?) async throws -> [ServerDump] {
+        ServerDump.newest(in: try await snapshots(before: end))
+    }
+
+    private func snapshots(before end: Timestamp?) async throws -> [Snapshot] {
+        try await context.catalog.snapshots().filter { snapshot in
+            !snapshot.isOfObject && end.map { snapshot.createdAt < $0 } ?? true
+        }
     }
 
     /// The versions of every database that a name could mean, the oldest first.

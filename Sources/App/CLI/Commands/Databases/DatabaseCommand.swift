@@ -25,7 +25,8 @@ enum DatabaseCommand {
 
             Every backup detects SQLite databases and copies each one consistently, between two transactions,
             while its program keeps running. DATABASE is a database's path, the last part of that path, or the
-            name of a backup set that contains only one database.
+            name of a backup set that contains only one database. For PostgreSQL and MariaDB, see Restore a
+            dump in the manual.
 
             add         backs up a database on a separate, more frequent schedule: adds a [[backup]] section
                         to the configuration and reloads the daemon

@@ -5,7 +5,8 @@ import QuloudServices
 extension [DatabaseReport] {
     package func text(_ time: TimeText) -> String {
         guard !isEmpty else {
-            return "no snapshot contains a database; backups detect SQLite databases automatically\n"
+            return "no snapshot contains an SQLite database; backups detect them automatically\n"
+                + "\(ServerDump.whereToLook)\n"
         }
         var table = Table([
             ("database", .left), ("set", .left), ("size", .right), ("backed up", .left), ("last drill", .left),
