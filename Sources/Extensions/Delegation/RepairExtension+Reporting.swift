@@ -41,6 +41,7 @@ extension RepairExtension {
         report.olderHolders = try await owner.holdersWithoutRepair().map(name).sorted()
         if let roster = friends.roster { report.hasLeft = roster.names[member] == nil }
         if report.state == .active, !report.hasLeft {
+            if !owner.context.settings.matches(token.terms) { report.hasOldSettings = true }
             report.problem = await given.problems[token.id]
             report.rebuildsPieces = try await given.rebuildsPieces(token.id)
             if let listing = try await given.listing(of: token.id) {
@@ -81,5 +82,14 @@ extension RepairExtension {
 extension Failure {
     static func noRepairToken(_ name: String) -> Failure {
         Failure(.notFound, "there is no repair token for \(name)", hint: "run `quloud delegate` to list the tokens")
+    }
+}
+
+extension OwnerSettings {
+    /// A token has whole seconds, and a shortened label.
+    fileprivate func matches(_ terms: RepairToken.Terms) -> Bool {
+        let own = [lease, guardFor, grace, coverWithin].map(\.components.seconds)
+        let signed = [terms.lease, terms.guardFor, terms.grace, terms.auditPeriod].map(\.components.seconds)
+        return own == signed && site.asLabel == terms.site
     }
 }

@@ -67,6 +67,11 @@ extension GivenTokenReport {
                     isLasting ? .attention : .note, .delegateBehind, of: node, text,
                     hint: "keep both daemons running, or choose another member with `quloud delegate add NAME`"))
         }
+        if hasOldSettings == true, findings.isEmpty {
+            let text =
+                "the repair token of \(shown) still has your earlier lease, deletion lock, audit settings or label"
+            findings.append(Finding(.note, .delegateBehind, of: node, text, hint: renewal))
+        }
         if !limits.isEmpty {
             findings.append(Finding(.note, .delegateLimited, of: node, limits.joined(separator: "; ")))
         }

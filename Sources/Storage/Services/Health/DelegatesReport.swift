@@ -25,6 +25,8 @@ package struct GivenTokenReport: Codable, Sendable, Equatable {
     package var revokedAt: Int64?
     /// The token was given before a recovery, so this machine cannot update its list.
     package var isFromEarlierMachine = false
+    /// The lease, deletion lock, audit settings or label have changed since the token was given; nil if they have not.
+    package var hasOldSettings: Bool?
     /// The delegate is no longer a member, so it repairs nothing.
     package var hasLeft = false
     /// When the delegate last got the whole list of chunks; nil if it never has.
