@@ -1,8 +1,9 @@
 """Poor lines and paths for links without BBR, a cluster's routes and a bucket; and a cluster whose LAN changes."""
 
 import json
+import re
 import subprocess
-import sys
+import tempfile
 import time
 from contextlib import contextmanager
 
@@ -23,18 +24,8 @@ from three_hosts import await_whole, findings
 ROUTE_PORT = 4224
 LARGE_PACKETS = "meta length gt 1324"
 FORGETS_AFTER = 30
-# Prints the milliseconds of an ICMP echo ten times a second, since ping may not be installed.
-PING = """
-import select, socket, struct, sys, time
-line, due = socket.socket(socket.AF_INET, socket.SOCK_RAW, socket.IPPROTO_ICMP), 0
-while True:
-    if (now := time.monotonic()) >= due:
-        body, due = struct.pack("!4xd", now), now + 0.1
-        checksum = 0xFFFF - (0x800 + sum(struct.unpack("!6H", body))) % 0xFFFF
-        line.sendto(struct.pack("!BBH", 8, 0, checksum) + body, (sys.argv[1], 0))
-    if select.select([line], [], [], due - now)[0] and (reply := line.recv(1500))[20] == 0:
-        print((time.monotonic() - struct.unpack("!d", reply[28:36])[0]) * 1000)
-"""
+# Prints the state of a router's uplink ten times a second. Unlike a ping, it does not count the wait for a processor.
+WATCH_QUEUE = "while tc -s -j qdisc show dev wan; do sleep 0.1; done"
 
 
 def send_single_packets(internet):
@@ -241,29 +232,39 @@ def cluster_lan(internet):
     yield the_cluster_outlives_a_new_router_without_avahi
 
 
-def under_load(owner, pinger, target, size):
-    """Backs up. Returns the milliseconds that this adds to nine pings of ten, and the seconds without progress."""
-    films = Films.write(owner, size)
-    ping = [*pinger.namespaces.enter, sys.executable, "-uc", PING, target.home.public]
-    with subprocess.Popen(ping, stdout=subprocess.PIPE, text=True) as pinging:
-        time.sleep(0.5)
-        began = time.monotonic()
-        printed = owner.sudo(f"quloud backup {films.folder} --progress json").text
-        took = time.monotonic() - began
-        pinging.terminate()
-        times = sorted(map(float, pinging.stdout.read().split()))
+def standstill(printed, size):
+    """The most progress reports, which are a second apart, that show the same bytes before the end."""
     shown = [json.loads(line)["bytes"] for line in printed.splitlines() if '"progress"' in line]
-    still = max(shown.count(done) for done in shown if done < size)
-    transcript(f"{size * 8 / 1e6 / took:.2f} Mbit/s; ping {times[0]:.0f} ms idle, {times[len(times) // 2]:.0f} median, "
-               f"{times[len(times) * 9 // 10]:.0f} at 90 %; {still} s without progress")
-    return times[len(times) * 9 // 10] - times[0], still
+    return max(shown.count(done) for done in shown if done < size)
+
+
+def under_load(owner, sender, megabits, size):
+    """Backs up. Returns the milliseconds of queue on the sender's uplink at 90 %, and the standstill."""
+    films = Films.write(owner, size)
+    watch = [*sender.home.router.enter, "sh", "-c", WATCH_QUEUE]
+    with tempfile.TemporaryFile("w+") as states, subprocess.Popen(watch, stdout=states) as watching:
+        began = time.monotonic()
+        try:
+            printed = owner.sudo(f"quloud backup {films.folder} --progress json").text
+        finally:
+            watching.terminate()
+        took = time.monotonic() - began
+        states.seek(0)
+        waits = sorted(int(queued) / (megabits * 125) for queued in re.findall(r'"backlog":(\d+)', states.read()))
+    wait, still = waits[len(waits) * 9 // 10], standstill(printed, size)
+    transcript(f"{size * 8 / 1e6 / took:.2f} Mbit/s; queue {waits[len(waits) // 2]:.0f} ms median, {wait:.0f} at 90 %; "
+               f"{still} s without progress")
+    return wait, still
 
 
 def slow_uploads(internet):
     """Routers that buffer a second, and no direct links."""
     hub = peers.found(internet)
-    cloud, provider, nas = with_bucket(internet)
+    cloud, _, nas = with_bucket(internet)
     attic, garden = Machine(household(internet), "attic"), Machine(household(internet), "garden")
+    # Before any connection: to a peer without latency, the kernel sends bursts of 64 KiB at any pacing rate.
+    for machine in hub, nas:
+        machine.home.delay(10)
     for member in attic, garden:
         peers.join(hub, member, 1)
         member.sudo("quloud config set links.enabled false")
@@ -272,32 +273,44 @@ def slow_uploads(internet):
     nas.sudo("quloud init")
     readme.start(nas)
     nas.sudo(f"quloud stores add cloud s3://{BUCKET}/nas --endpoint https://s3.example --region {REGION} --credentials key.txt")
-    send_single_packets(internet)
 
-    def expect_usable(owner, sender, target):
+    def expect_usable(owner, sender):
         for machine in attic, hub, nas:
             machine.home.shape(10 if machine is sender else 50, 50, 1000)
-        delay, _ = under_load(owner, sender, target, 20 * MB)
+        delay, _ = under_load(owner, sender, 10, 20 * MB)
         expect(delay < 150, f"the backup adds {delay:.0f} ms to a ping")
 
     def a_relayed_upload_leaves_the_owners_line_usable():
-        expect_usable(attic, attic, provider)
+        expect_usable(attic, attic)
 
     def it_leaves_the_hosts_line_usable():
-        expect_usable(attic, hub, provider)
+        expect_usable(attic, hub)
 
     def so_does_an_upload_to_a_bucket():
-        expect_usable(nas, nas, garden)
+        expect_usable(nas, nas)
 
     def progress_moves_on_a_slow_line():
         nas.home.shape(0.5, 50, 1000)
-        _, still = under_load(nas, nas, garden, 2 * MB)
+        delay, still = under_load(nas, nas, 0.5, 3 * MB)
         expect(still < 12, f"progress stands still for {still} s")
+        expect(delay < 300, f"the backup adds {delay:.0f} ms to a ping")
+
+    def so_does_that_of_a_restore():
+        for owner in nas, attic:
+            owner.home.shape(50, 50)
+            films = Films.write(owner, 2 * MB)
+            snapshot = owner.json(f"quloud backup {films.folder}")[-1]["snapshot"]
+            owner.home.shape(50, 0.5, 1000)
+            printed = owner.sudo(f"quloud restore {snapshot} --to {films.folder}-back --progress json").text
+            still = standstill(printed, 2 * MB)
+            transcript(f"{still} s without progress")
+            expect(still < 12, f"{owner.name}'s progress stands still for {still} s")
 
     yield a_relayed_upload_leaves_the_owners_line_usable
     yield it_leaves_the_hosts_line_usable
     yield so_does_an_upload_to_a_bucket
     yield progress_moves_on_a_slow_line
+    yield so_does_that_of_a_restore
     cloud.stop()
 
 

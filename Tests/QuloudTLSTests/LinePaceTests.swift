@@ -65,29 +65,6 @@ private struct Uplink {
         #expect(result.use > 0.95 && result.wait < 0.1, "\(result)")
     }
 
-    /// The kernel sends at the rate that it is given, into an endless buffer.
-    @Test(arguments: [2.0, 10, 100], [0.002, 0.04, 0.15])
-    func aPacingRateFillsTheLineButNotTheBuffer(megabits: Double, roundTrip: Double) {
-        let (line, step) = (megabits * 125_000, 0.01)
-        var (pace, reading) = (LinePace(at: 0), LinePace.Reading(roundTrip: roundTrip))
-        var (queue, waits) = (0.0, [Double]())
-        var acknowledgements: [(at: Double, bytes: Double, roundTrip: Double)] = []
-        for now in stride(from: 0, to: 100, by: step) {
-            while let next = acknowledgements.first, next.at <= now {
-                acknowledgements.removeFirst()
-                reading.delivered += next.bytes
-                reading.roundTrip = next.roundTrip
-            }
-            queue += pace.rate(reading, leastRoundTrip: roundTrip, at: now) * step
-            let passed = min(queue, line * step)
-            queue -= passed
-            waits.append(queue / line)
-            acknowledgements.append((now + roundTrip, passed, roundTrip + queue / line))
-        }
-        let (use, wait) = (reading.delivered / (line * 100), waits.sorted()[waits.count * 9 / 10])
-        #expect(use > 0.85 && wait < 0.1, "\(use), \(wait)")
-    }
-
     @Test func aQueueOnTheWayBackDoesNotSlowALink() {
         let result = Uplink(megabits: 10, roundTrip: 0.04, waitOnWayBack: 0.2).run(seconds: 25)
         #expect(result.use > 0.9 && result.wait < 0.1, "\(result)")

@@ -174,7 +174,7 @@ private final class Flow {
         unpaced += bytes
         guard unpaced >= Uplink.largeWrite else { return }
         unpaced = 0
-        Uplink.shared.pace(target.number)
+        Uplink.shared.pace(target.number, isLimited: false)
     }
 
     /// Returns how many bytes it read.

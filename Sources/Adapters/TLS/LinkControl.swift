@@ -23,6 +23,7 @@ final class LinkControl: Sendable {
         /// Further connections, until the thread takes them.
         var strands: [(TLSStream, StrandRegistry.Permit)] = []
         var wantsWidening = false
+        var flow: EvenFlow?
     }
 
     let poller: Poller
@@ -36,6 +37,7 @@ final class LinkControl: Sendable {
     }
 
     var ending: LinkError? { state.withLock { $0.ending } }
+    var flow: EvenFlow? { state.withLock { $0.flow } }
     var hasSmallFrames: Bool { state.withLock { $0.queue.hasSmall } }
     var hasLargeFrames: Bool { state.withLock { $0.queue.hasLarge } }
     var progress: UInt64 { state.withLock { $0.sockets.reduce($0.pastProgress) { $0 + $1.progress } } }
@@ -66,6 +68,8 @@ final class LinkControl: Sendable {
             return nil
         }
     }
+
+    func spread(by flow: EvenFlow) { state.withLock { $0.flow = flow } }
 
     func withdraw(_ sender: SendQueue.Sender) { state.withLock { $0.queue.withdraw(sender) } }
 

@@ -2,7 +2,7 @@ import QuloudCore
 import QuloudSystem
 
 /// The sending half of a link's thread. Small frames go out as soon as the output is empty. Fragments also wait until
-/// the kernel has little to send, and the line has room.
+/// the kernel has little to send, and both the line and the upload limit have room.
 final class LinkWriter {
     private static let fragmentsMax = 16
     /// A small frame cannot overtake what is encrypted already. Batches therefore grow only while the line takes them
@@ -22,6 +22,8 @@ final class LinkWriter {
     private var fragmentsPerBatch = 1
     private var lastBatch = ContinuousClock.now
     private var fragmentsAllowed = 0
+    /// The upload limit as of the last `measure`.
+    private var limit: (flow: EvenFlow, rate: Double)?
     /// When to measure a full line again, because no poll reports acknowledgements.
     private(set) var deadline: ContinuousClock.Instant?
 
@@ -37,16 +39,29 @@ final class LinkWriter {
     /// Call it before each poll. Returns whether the link needs more connections.
     func measure() -> Bool {
         deadline = nil
-        fragmentsAllowed = control.hasLargeFrames ? .max : 0
+        fragmentsAllowed = control.hasLargeFrames ? fragmentsWithinLimit() : 0
         // By the round trip alone, a link would starve for as long as its peer uploads.
         guard pace.hasEcho, fragmentsAllowed > 0 else { return false }
         let now = LinePace.now
         let reading = strands.reading
         let room = pace.room(reading, at: now)
-        fragmentsAllowed = (room + TLSStream.recordBytesMax - 1) / TLSStream.recordBytesMax
+        fragmentsAllowed = min(fragmentsAllowed, Self.fragments(for: room))
         if room == 0 { deadline = .now + .seconds(min(reading.roundTrip, SendWindow.target) / 8) }
         guard !hasBBR, pace.isDistant else { return false }
         return widening.wantsMore(reading, isQueueing: pace.isQueueing, strands: strands.all.count, at: now)
+    }
+
+    private func fragmentsWithinLimit() -> Int {
+        limit = nil
+        guard let flow = control.flow, let rate = flow.rate else { return .max }
+        limit = (flow, rate)
+        let room = flow.room(at: rate)
+        if room.bytes == 0 { deadline = .now + room.wait }
+        return Self.fragments(for: room.bytes)
+    }
+
+    private static func fragments(for bytes: Int) -> Int {
+        (bytes + TLSStream.recordBytesMax - 1) / TLSStream.recordBytesMax
     }
 
     func hasWork(for strand: Strand) -> Bool {
@@ -113,6 +128,7 @@ final class LinkWriter {
         plaintext.removeAll(keepingCapacity: true)
         _ = frame.appendFragment(at: offset, to: &plaintext)
         if pace.hasEcho { pace.spend(plaintext.count) }
+        if let limit { limit.flow.spend(plaintext.count, at: limit.rate) }
         if isPaced { Uplink.shared.count(plaintext.count) }
     }
 

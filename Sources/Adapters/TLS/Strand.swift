@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudSystem
 
 /// One TCP connection of a link, as the link's thread uses it.
 final class Strand {
@@ -29,7 +30,11 @@ final class Strand {
     var isOver: Bool { hasLeft && hasPeerLeft && early.isEmpty && !stream.hasOutput }
 
     /// Returns whether anything came.
-    func read() throws(LinkError) -> Bool { try stream.fill(atMost: Self.readBytesMax) > 0 }
+    func read() throws(LinkError) -> Bool {
+        let count = try stream.fill(atMost: Self.readBytesMax)
+        Downlink.count(count)
+        return count > 0
+    }
 
     /// The frames that the next record completes; nil if that has not arrived.
     func nextFrames(through record: inout [UInt8]) throws(LinkError) -> [FrameReader.Arrival]? {

@@ -57,6 +57,8 @@ final class TLSLink: Link {
         try result.get()
     }
 
+    func spread(by flow: EvenFlow) { control.spread(by: flow) }
+
     func close() { control.end(LinkError(.closed, "this node closed the link to \(remote)")) }
 
     private var cancelled: LinkError { LinkError(.closed, "sending to \(remote) was cancelled") }

@@ -16,6 +16,8 @@ package struct LinePace: Sendable {
     private static let drain = (every: 30.0, lasts: 0.15)
     /// Where the first packets of both sides have crossed, the kernel's first round trips are too short.
     private static let settledAfter = 65_536.0
+    /// Bytes a second.
+    private static let slowest = 16_384.0
     private static let origin = ContinuousClock.now
 
     package static var now: Double { origin.duration(to: .now) / .seconds(1) }
@@ -35,24 +37,41 @@ package struct LinePace: Sendable {
 
     /// Bytes of large frames that may leave now.
     package mutating func room(_ reading: Reading, at now: Double) -> Int {
-        if reading.delivered > Self.settledAfter { gauge.note(roundTrip: reading.roundTrip) }
-        let wait = gauge.wait(roundTrip: reading.roundTrip, at: now)
-        window.note(.init(at: now, delivered: reading.delivered, roundTrip: reading.roundTrip, wait: wait))
-        isQueueing = wait > SendWindow.target / 2
-        guard Self.isDraining(at: now) else { return window.room(inFlight: reading.inFlight) }
-        if now - drainedAt > Self.drain.lasts { gauge.age() }
-        drainedAt = now
-        return 0
+        note(reading, isInPackets: false, at: now)
+        return Self.isDraining(at: now) ? 0 : window.room(inFlight: reading.inFlight)
     }
 
     /// Bytes per second that keep the same window, for connections whose writes cannot be held back.
     /// - Parameter leastRoundTrip: the kernel's, which stands in for marks.
     package mutating func rate(_ reading: Reading, leastRoundTrip: Double, at now: Double) -> Double {
         gauge.note(roundTrip: leastRoundTrip)
-        _ = room(reading, at: now)
-        // Never zero, because the kernel would postpone the next packet for good.
-        if Self.isDraining(at: now) { return SendWindow.least / max(reading.roundTrip, Self.drain.lasts) }
-        return window.size / max(reading.roundTrip, SendWindow.target)
+        // To a near peer the kernel sends up to 64 KiB at once, and a low rate would then stall it for seconds.
+        let isInPackets = leastRoundTrip >= TCPTuning.distantRoundTrip
+        var reading = reading
+        let inFlight = Double(reading.inFlight)
+        // The kernel's average reports a queue long after it has gone, and the window would collapse meanwhile.
+        if isInPackets, window.rate > 0 {
+            reading.roundTrip = min(reading.roundTrip, max(leastRoundTrip, inFlight / window.rate))
+        }
+        note(reading, isInPackets: isInPackets, at: now)
+        let even = window.size / max(reading.roundTrip, SendWindow.target)
+        if Self.isDraining(at: now) { return min(even, SendWindow.least / max(reading.roundTrip, Self.drain.lasts)) }
+        guard isInPackets else { return even }
+        // The round trip shows a queue only once packets have passed it. The bytes in flight show it at once.
+        let filling = window.rate + (window.size - inFlight) / window.time(for: SendWindow.least)
+        // Never near zero, because the kernel does not bring forward a packet that it has postponed.
+        return min(even, max(filling, even / 8, Self.slowest))
+    }
+
+    private mutating func note(_ reading: Reading, isInPackets: Bool, at now: Double) {
+        let (delivered, roundTrip) = (reading.delivered, reading.roundTrip)
+        if delivered > Self.settledAfter { gauge.note(roundTrip: roundTrip) }
+        let wait = gauge.wait(roundTrip: roundTrip, at: now)
+        window.note(.init(at: now, delivered: delivered, roundTrip: roundTrip, wait: wait, isInPackets: isInPackets))
+        isQueueing = wait > SendWindow.target / 2
+        guard Self.isDraining(at: now) else { return }
+        if now - drainedAt > Self.drain.lasts { gauge.age() }
+        drainedAt = now
     }
 
     private static func isDraining(at now: Double) -> Bool {

@@ -9,6 +9,7 @@ package final class Uplink: Sendable {
     private struct Connection {
         var acknowledged: UInt64
         var busyAt: Double
+        let isLimited: Bool
     }
 
     /// The connections to one address, which share a window as the strands of a link do.
@@ -21,6 +22,8 @@ package final class Uplink: Sendable {
     private struct State {
         var lines: [[UInt8]: Line] = [:]
         var isRunning = false
+        var limit: @Sendable () -> Double? = { nil }
+        var slowest = 0.0
     }
 
     package static let shared = Uplink()
@@ -42,15 +45,23 @@ package final class Uplink: Sendable {
     /// For a link, which paces itself.
     package func count(_ bytes: Int) { sent.wrappingAdd(bytes, ordering: .relaxed) }
 
+    /// Keeps the connections below `rate` together, but slows none down to less than `slowest`. Both are bytes a second.
+    package func limit(to rate: @escaping @Sendable () -> Double?, slowest: Double) {
+        state.withLock { ($0.limit, $0.slowest) = (rate, slowest) }
+    }
+
     /// Call it with each large write, and call `forget` before the socket is closed.
-    package func pace(_ socket: Int32) {
+    /// - Parameter isLimited: false if the caller applies the upload limit evenly itself.
+    package func pace(_ socket: Int32, isLimited: Bool = true) {
         guard let address = Self.address(ofPeer: socket), pacesLoopback || !Self.isLoopback(address) else { return }
         let now = LinePace.now
         state.withLock { state in
             let known = state.lines[address]?.connections[socket]
             let acknowledged = known?.acknowledged ?? TCPReading(of: socket).bytesAcknowledged
             state.lines[address, default: Line(pace: LinePace(at: now))].connections[socket] =
-                Connection(acknowledged: acknowledged, busyAt: now)
+                Connection(acknowledged: acknowledged, busyAt: now, isLimited: isLimited)
+            // A fast line would carry a whole chunk before the first tick.
+            if known == nil, isLimited, let rate = state.limit() { Self.limit(socket, to: rate) }
             guard !exchange(&state.isRunning, with: true) else { return }
             queue.async { self.tick() }
         }
@@ -66,14 +77,24 @@ package final class Uplink: Sendable {
     private func tick() {
         let now = LinePace.now
         state.withLock { state in
-            state.lines = state.lines.compactMapValues { adjusted($0, at: now) }
+            let ceiling = Self.ceiling(in: state)
+            state.lines = state.lines.compactMapValues { adjusted($0, below: ceiling, at: now) }
             state.isRunning = !state.lines.isEmpty
             if state.isRunning { queue.asyncAfter(deadline: .now() + SendWindow.target / 4) { self.tick() } }
         }
     }
 
+    /// Each sending connection's share of the upload limit.
+    private static func ceiling(in state: State) -> Double {
+        guard let rate = state.limit() else { return .infinity }
+        let sending = state.lines.values.flatMap(\.connections).count {
+            $0.value.isLimited && TCPReading(of: $0.key).bytesUnsent > 0
+        }
+        return max(rate / Double(max(sending, 1)), state.slowest)
+    }
+
     /// nil once all its connections are idle.
-    private func adjusted(_ line: Line, at now: Double) -> Line? {
+    private func adjusted(_ line: Line, below ceiling: Double, at now: Double) -> Line? {
         var line = line
         var reading = LinePace.Reading()
         var (leastRoundTrip, waiting) = (Double.infinity, 0)
@@ -84,13 +105,14 @@ package final class Uplink: Sendable {
             count(arrived)
             line.delivered += Double(arrived)
             reading.delivered += Double(kernel.bytesAhead)
+            reading.inFlight += kernel.bytesOutstanding - kernel.bytesUnsent
             guard isBusy || now - known.busyAt < Self.idle else {
                 line.connections[socket] = nil
                 Self.limit(socket, to: .infinity)
                 continue
             }
             line.connections[socket] = Connection(
-                acknowledged: kernel.bytesAcknowledged, busyAt: isBusy ? now : known.busyAt)
+                acknowledged: kernel.bytesAcknowledged, busyAt: isBusy ? now : known.busyAt, isLimited: known.isLimited)
             if kernel.bytesUnsent > 0 { waiting += 1 }
             // That of an idle connection is stale.
             guard isBusy || arrived > 0, kernel.roundTrip > 0 else { continue }
@@ -100,7 +122,9 @@ package final class Uplink: Sendable {
         guard reading.roundTrip.isFinite else { return line.connections.isEmpty ? nil : line }
         reading.delivered += line.delivered
         let rate = line.pace.rate(reading, leastRoundTrip: leastRoundTrip, at: now)
-        for socket in line.connections.keys { Self.limit(socket, to: rate / Double(max(waiting, 1))) }
+        for (socket, known) in line.connections {
+            Self.limit(socket, to: min(rate / Double(max(waiting, 1)), known.isLimited ? ceiling : .infinity))
+        }
         return line
     }
 

@@ -122,5 +122,6 @@ private final class LingeringLink: Link {
 
     func post(_ frame: LinkFrame) { link.post(frame) }
     func send(_ frame: LinkFrame) async throws(LinkError) { try await link.send(frame) }
+    func spread(by flow: EvenFlow) { link.spread(by: flow) }
     func close() { link.close() }
 }

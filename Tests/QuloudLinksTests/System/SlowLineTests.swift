@@ -35,6 +35,7 @@ private final class TricklingLink: Link {
     }
 
     func send(_ frame: LinkFrame) async throws(LinkError) { post(frame) }
+    func spread(by flow: EvenFlow) {}
     func close() { receive.set(nil) }
 }
 

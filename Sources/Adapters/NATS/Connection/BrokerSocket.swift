@@ -17,6 +17,7 @@ final class BrokerSocket: Sendable {
     let peer: [UInt8]
     private let descriptor: Int32
     private let pings = Mutex(Pings())
+    private let counted = Atomic<UInt64>(0)
 
     /// New descriptors take the lowest free number, so the search ends long before this one.
     private static let descriptorMax: Int32 = 65_536
@@ -92,6 +93,11 @@ final class BrokerSocket: Sendable {
     }
 
     func pace() { Uplink.shared.pace(descriptor) }
+
+    /// libnats hands over only whole messages, so the kernel's total stands in for its reads.
+    func count(received total: UInt64) {
+        Downlink.count(Int(clamping: total - min(total, counted.exchange(total, ordering: .relaxed))))
+    }
 
     func prepareForLoss() { TCPTuning.prepareForLoss(descriptor) }
 

@@ -71,6 +71,7 @@ final class SilenceWatch: Sendable {
             var readings: [UInt64: SocketReading] = [:]
             for entry in line {
                 guard var reading = entry.socket.reading else { continue }
+                entry.socket.count(received: reading.received)
                 reading.expectsReply = entry.core?.replies.expectsReply ?? false
                 readings[entry.id] = reading
             }

@@ -30,6 +30,7 @@ final class ProgressTeller: Sendable {
         state.withLock { state in
             if state.report?.phase != report.phase { state.pace = Pace() }
             state.pace.note(report.measure.done, at: now)
+            if report.bytes != state.report?.bytes { state.pace.noteMovement(at: now) }
             state.report = report
         }
         tell(at: now)

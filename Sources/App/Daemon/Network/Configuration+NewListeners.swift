@@ -4,7 +4,7 @@ import QuloudNATS
 import QuloudNetwork
 
 extension Configuration {
-    /// Refuses an address that the broker or the web server could not take, while they still work at the old one.
+    /// Refuses an address that a listener could not take, while it still works at the old one.
     /// - Parameter brokerPort: of the broker that runs now, which may have chosen it.
     func requireNewListeners(replacing old: Configuration, brokerPort: UInt16?) throws(Failure) {
         var wanted: [(key: String, address: String)] = []
@@ -12,6 +12,11 @@ extension Configuration {
             wanted.append(("broker.listen", broker.listen))
         }
         if page.enabled, page.listen != old.page.listen { wanted.append(("page.listen", page.listen)) }
+        // Its port is tested when it is bound. That accepts a missing address, for a VPN that comes up after the node.
+        if links.enabled, links.listen != old.links.listen, let new = HostAndPort(links.listen, allowingPortZero: true)
+        {
+            wanted.append(("links.listen", "\(new.bracketedHost):0"))
+        }
         let moving = [(old.page.listen, page.listen), (old.links.listen, links.listen)]
         var vacated = moving.filter { $0 != $1 }.compactMap { HostAndPort($0.0, allowingPortZero: true) }
         if broker.listen != old.broker.listen, let brokerPort,

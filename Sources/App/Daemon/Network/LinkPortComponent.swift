@@ -22,6 +22,7 @@ struct LinkPortComponent: Component {
         defer { listener?.close() }
         network.linkPort.set(listener?.port)
         defer { network.linkPort.set(nil) }
+        network.linkHost.set(configuration.links.usesAllAddresses ? nil : listener?.endpoint.ip.description)
         network.listener.set(configuration.links.usesAllAddresses ? listener : nil)
         defer { network.listener.set(nil) }
         if let own = listener?.endpoint {

@@ -73,6 +73,7 @@ struct LinksComponent: Component {
         settings.isBesideDaemon = configuration.links.isBesideDaemon
         settings.allowsLoopback = mode.allowsLoopback
         settings.relayLimits = { network.isMetered.value ? network.limits : nil }
+        settings.flow = network.flow
         settings.isRefused = { network.facts?.isRefusing == true }
         settings.network = { network.reachability.own }
         settings.broker = { (environment.friends.roster?.host, network.provider.value?.brokerAddresses ?? []) }

@@ -34,11 +34,14 @@ final class NodeNetwork: Sendable {
     let strangers = OpenNetwork()
     let reachability: Reachability
     let linkPort = Latest<UInt16?>(nil)
+    /// The IP address that `linkPort` is bound to, unless that is all of them.
+    let linkHost = Latest<String?>(nil)
     /// Takes the links that come to the broker's port.
     let listener = Latest<TLSListener?>(nil)
 
     /// The node's limits, as they are configured now.
     let limits: LinkLimits
+    let flow: EvenFlow
     let rateRules = Latest((up: RateRule(), down: RateRule()))
     /// The node's own broker applies the limits to all that it relays.
     let isMetered = Latest(false)
@@ -54,14 +57,20 @@ final class NodeNetwork: Sendable {
         peers = PeerBook(in: environment.directory.state)
         reachability = Reachability(of: environment.keys.id, logger: environment.logger)
         rateRules.set(environment.configuration.value.limits.rules)
-        limits = Self.limits(by: rateRules) { true }
+        let time = SystemTime()
+        flow = EvenFlow(time) { [rateRules] in rateRules.value.up.rate(at: time.now) }
+        limits = Self.limits(by: rateRules, flow) { true }
+        // The limit does not cover what a holder writes to its own bucket.
+        if environment.configuration.value.holder.store.isEmpty {
+            Uplink.shared.limit(to: { [flow] in flow.rate }, slowest: EvenFlow.slowest)
+        }
         strangers.limit(to: environment.configuration.value.strangers)
     }
 
     var links: PeerLinks? { transport.value?.links }
 
     /// Without links, all that the roles send passes the broker's meter, and must not count twice.
-    var limitsWithoutLinks: LinkLimits { Self.limits(by: rateRules) { [isMetered] in !isMetered.value } }
+    var limitsWithoutLinks: LinkLimits { Self.limits(by: rateRules, flow) { [isMetered] in !isMetered.value } }
 
     /// There were links before, so the node is of use without its broker.
     var knowsPeers: Bool { links != nil && peers.value.peers.values.contains { $0.linkedOn > 0 } }
@@ -74,10 +83,16 @@ final class NodeNetwork: Sendable {
         return absence.value.map { BrokerFacts(isAway: true, isRefusing: $0.kind == .denied, holes: nil) }
     }
 
+    /// A listener that waits for its address accepts nothing.
+    private var lacksLinkAddress: Bool {
+        linkHost.value.map { ListeningPort.state(of: 0, on: $0) == .foreign } ?? false
+    }
+
     var linksStatus: LinksStatus? {
         guard let paths = links?.paths, let advice = reachability.advice else { return nil }
         var status = LinksStatus(
-            port: linkPort.value, addresses: reachability.own.addresses, paths: paths, advice: advice)
+            port: lacksLinkAddress ? nil : linkPort.value, addresses: reachability.own.addresses, paths: paths,
+            advice: advice)
         status.dropSourcePorts(of: paths)
         status.mark(punched: links?.punchedPeers ?? [])
         return status
@@ -105,13 +120,15 @@ final class NodeNetwork: Sendable {
     }
 
     private static func limits(
-        by rules: Latest<(up: RateRule, down: RateRule)>, while applies: @escaping @Sendable () -> Bool
+        by rules: Latest<(up: RateRule, down: RateRule)>, _ flow: EvenFlow,
+        while applies: @escaping @Sendable () -> Bool
     ) -> LinkLimits {
         let time = SystemTime()
         var limits = LinkLimits(
             up: RateLimit(time) { applies() ? rules.value.up.rate(at: time.now) : nil },
             down: RateLimit(time) { applies() ? rules.value.down.rate(at: time.now) : nil })
-        limits.sentBytes = { Uplink.shared.sentBytes }
+        limits.traffic = { LineTraffic(sent: Uplink.shared.sentBytes, received: Downlink.receivedBytes) }
+        limits.flow = flow
         return limits
     }
 }

@@ -67,6 +67,8 @@ package struct RestoreProgress: Sendable, Equatable {
     /// Files that were there already.
     package var unchangedFiles = 0
     package var bytes: Int64 = 0
+    /// An estimate of the content that has arrived and is not written yet.
+    package var arrivingBytes: Int64 = 0
     package var totalFiles = 0
     package var totalBytes: Int64 = 0
     /// Nothing comes to the totals any more.
@@ -110,6 +112,8 @@ package struct HealProgress: Sendable, Equatable {
     package var chunks = 0
     package var healed = 0
     package var replicasPlaced = 0
+    /// What the node has sent and received meanwhile.
+    package var transferredBytes: Int64 = 0
     package init() {}
 }
 

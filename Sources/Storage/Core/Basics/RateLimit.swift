@@ -46,12 +46,22 @@ package final class RateLimit: Sendable {
     }
 }
 
+/// Bytes that a process has sent and received, also of chunks that are not complete yet.
+package struct LineTraffic: Sendable {
+    package let sent: Int
+    package let received: Int
+
+    package init(sent: Int, received: Int) { (self.sent, self.received) = (sent, received) }
+}
+
 /// What a node may send and take in, for itself and for others.
 package struct LinkLimits: Sendable {
     package let up: RateLimit
     package let down: RateLimit
-    /// Reads how many bytes of uploads have left this machine; nil where nothing counts them.
-    package var sentBytes: (@Sendable () -> Int)?
+    /// Reads how many bytes have crossed the line so far; nil where nothing counts them.
+    package var traffic: (@Sendable () -> LineTraffic)?
+    /// Spreads what `up` has admitted; nil where there is no real line.
+    package var flow: EvenFlow?
 
     package init(up: RateLimit, down: RateLimit) {
         self.up = up

@@ -36,6 +36,8 @@ package protocol Link: AnyObject, Sendable {
     /// Returns when the system has taken all of the frame. If the task is cancelled it throws at once; the frame is
     /// then dropped unless it has begun.
     func send(_ frame: LinkFrame) async throws(LinkError)
+    /// From now on, large frames leave no faster than `flow` allows.
+    func spread(by flow: EvenFlow)
     /// Ends the link without waiting for the network. Safe to repeat.
     func close()
 }

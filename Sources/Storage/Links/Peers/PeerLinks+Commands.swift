@@ -73,5 +73,7 @@ private final class DaemonLink: Link {
 
     func post(_ frame: LinkFrame) { link.post(frame) }
     func send(_ frame: LinkFrame) async throws(LinkError) { try await link.send(frame) }
+    /// The daemon spreads what it passes on, and knows whether that leaves the LAN.
+    func spread(by flow: EvenFlow) {}
     func close() { link.close() }
 }

@@ -16,6 +16,8 @@ package struct LinkSettings: Sendable {
     package var allowsLoopback = false
     /// The limits that this node's own broker applies. Its chunks on the relay must not count against them twice.
     package var relayLimits: @Sendable () -> LinkLimits? = { nil }
+    /// For the links that leave the LAN.
+    package var flow: EvenFlow?
     package var network: @Sendable () -> OwnNetwork = { OwnNetwork() }
     /// The broker host, and where this node reaches its broker. The host may not know its own public address.
     package var broker: @Sendable () -> (host: NodeID?, addresses: [LinkAddress]) = { (nil, []) }
@@ -200,6 +202,7 @@ package final class PeerLinks: Sendable {
         let session = LinkSession(
             link, isIncoming: isIncoming, isPunched: isPunched, isLocal: settings.network().isLocal(link.remote.ip),
             time: time)
+        if let flow = settings.flow, !session.isLocal { link.spread(by: flow) }
         try await session.open(saying: hello, handlers)
         do throws(LinkError) { try await prepare(session) } catch {
             session.close(error)

@@ -113,17 +113,22 @@ package struct FillStores: Sendable {
         _ feed: @escaping @Sendable (UploadRun, ChunkSupply) async throws -> Void
     ) async throws -> Int {
         guard let target = UploadTarget(store, of: context) else { return 0 }
-        let progress = ProgressMeter(HealProgress(), time: context.time) { [observer] in observer(.heal($0)) }
-        defer { progress.finish() }
-        let run = try await UploadRun(
-            context, to: [target], for: purpose, memoryMax: context.settings.memoryMax,
-            delaysOthers: UploadTarget.all(of: context).count > 1
-        ) { count, _ in
-            progress.update { $0.replicasPlaced += count }
-        } concluded: { _ in
-            progress.update { $0.chunks += 1 }
+        return try await TransferProgress.showing(
+            HealProgress(), context.limits, context.time, to: observer, report: { $1(.heal($0)) }
+        ) { progress in
+            // Bytes are shown from the first report on, and the first receipt may take minutes.
+            progress.update { _ in }
+            defer { progress.finish() }
+            let run = try await UploadRun(
+                context, to: [target], for: purpose, memoryMax: context.settings.memoryMax,
+                delaysOthers: UploadTarget.all(of: context).count > 1
+            ) { count, _ in
+                progress.update { $0.replicasPlaced += count }
+            } concluded: { _ in
+                progress.update { $0.chunks += 1 }
+            }
+            _ = try await run.run { try await feed(run, ChunkSupply(context, tree: tree, observer: observer)) }
+            return progress.value.replicasPlaced
         }
-        _ = try await run.run { try await feed(run, ChunkSupply(context, tree: tree, observer: observer)) }
-        return progress.value.replicasPlaced
     }
 }

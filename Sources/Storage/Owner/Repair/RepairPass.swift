@@ -41,8 +41,15 @@ struct RepairPass: Sendable {
     let leaving: Set<NodeID>
 
     func run() async throws -> HealResult {
+        try await TransferProgress.showing(
+            HealProgress(), context.limits, context.time, to: observer, report: { $1(.heal($0)) }
+        ) {
+            try await run($0)
+        }
+    }
+
+    private func run(_ progress: ProgressMeter<HealProgress>) async throws -> HealResult {
         let target = UploadTarget(peersOf: context)
-        let progress = ProgressMeter(HealProgress(), time: context.time) { [observer] in observer(.heal($0)) }
         let upload = try await UploadRun(context, to: [target], for: .repair, memoryMax: context.settings.memoryMax) {
             count, _ in
             progress.update { $0.replicasPlaced += count }

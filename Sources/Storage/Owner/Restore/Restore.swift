@@ -31,10 +31,19 @@ package struct Restore: Sendable {
     package func run(
         _ snapshot: Snapshot, select: [TreePath], without superseded: Superseded? = nil, filter: RestoreFilter? = nil
     ) async throws -> RestoreProgress {
-        let isWhole = select.isEmpty && filter == nil
         try await compareClocks()
-        let progress = ProgressMeter(
-            RestoreProgress(), time: context.time, tell: { [observer] in observer(.restore($0)) })
+        return try await TransferProgress.showing(
+            RestoreProgress(), context.limits, context.time, to: observer, report: { $1(.restore($0)) }
+        ) { progress in
+            try await run(snapshot, select: select, without: superseded, filter: filter, progress)
+        }
+    }
+
+    private func run(
+        _ snapshot: Snapshot, select: [TreePath], without superseded: Superseded?, filter: RestoreFilter?,
+        _ progress: ProgressMeter<RestoreProgress>
+    ) async throws -> RestoreProgress {
+        let isWhole = select.isEmpty && filter == nil
         if isWhole {
             progress.update {
                 $0.totalFiles = snapshot.files

@@ -74,7 +74,7 @@ extension OperationEvent {
             var report = ProgressReport(phase: .restore)
             report.items = restore.files
             report.totalItems = restore.totalFiles
-            report.bytes = restore.bytes
+            report.bytes = restore.bytes + restore.arrivingBytes
             report.totalBytes = restore.totalBytes
             report.isCounted = restore.isCounted
             report.problems = restore.problems
@@ -89,6 +89,7 @@ extension OperationEvent {
         case .heal(let heal):
             var report = ProgressReport(phase: .heal)
             report.items = heal.chunks
+            report.bytes = heal.transferredBytes
             report.replicasConfirmed = heal.replicasPlaced
             self = .progress(report)
         case .note(let note): self.init(note)

@@ -30,6 +30,9 @@ package struct Pace: Sendable, Equatable {
         marks.removeFirst(base(now))
     }
 
+    /// Ends a standstill: the work moves, although it has finished nothing.
+    package mutating func noteMovement(at now: Duration) { changed = now }
+
     /// The mark from which the pace is measured.
     private func base(_ now: Duration) -> Int {
         let inWindow = marks.lastIndex { now - $0.time >= Self.window } ?? 0

@@ -62,6 +62,8 @@ final class WatchedLink: Link {
         try await inner.send(frame)
     }
 
+    func spread(by flow: EvenFlow) { inner.spread(by: flow) }
+
     func close() {
         end()
         inner.close()

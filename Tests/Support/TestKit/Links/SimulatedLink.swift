@@ -53,6 +53,8 @@ final class SimulatedLink: Link {
         }
     }
 
+    func spread(by flow: EvenFlow) {}
+
     func close() { network.change { $0.close(end: end) } }
 
     private func sizeError(_ frame: LinkFrame) -> LinkError? {

@@ -41,10 +41,11 @@ package struct ProgressText: Sendable {
             ]
             return parts + timeLeft
         case .heal:
-            return [
+            let parts = [
                 share(report.items, report.totalItems, "chunk"),
                 "\(HumanText.count(report.replicasConfirmed, "replica")) uploaded",
             ]
+            return parts + (report.bytes > 0 ? ["\(HumanText.bytes(Int(report.bytes))) transferred"] : [])
         }
     }
 
