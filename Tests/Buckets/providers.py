@@ -85,6 +85,17 @@ def story(internet):
         expect(not front.count(" http://"), "this machine is reached directly")
         remove("near")
 
+    def a_rejected_certificate_is_explained():
+        endpoint = tls_front.serve(nas, cloud.server.ports[0])
+        other_name = endpoint.replace("localhost", "127.0.0.1")
+        add("own", status=1, bucket=BUCKET, endpoint=other_name).says("certificate is not trusted .*subject name")
+        # The machine now trusts only this second certificate.
+        tls_front.serve(nas, cloud.server.ports[0], "s3.example")
+        refused = add("own", status=1, bucket=BUCKET, endpoint=endpoint)
+        refused.says("certificate is not trusted .*self.signed")
+        refused.says("update-ca-certificates")
+        expect("check the network" not in refused.text, "the network is not blamed")
+
     def shortest_lock():
         dates = [re.search("<RetainUntilDate>(.*?)<", cloud.request("GET", f"locked/{key}?retention="))[1]
                  for key in cloud.keys("locked")]
@@ -117,5 +128,6 @@ def story(internet):
     yield what_cannot_be_read_is_called_unknown
     yield key_files_are_read_as_providers_hand_them_out
     yield a_proxy_is_used_unless_the_host_is_exempt
+    yield a_rejected_certificate_is_explained
     yield a_longer_lock_is_claimed_once_the_objects_have_it
     cloud.stop()

@@ -44,6 +44,39 @@ import Testing
         }
     }
 
+    @Test func foldersThatANASAddsAreIgnored() async throws {
+        try await withTemporaryFolder { folder in
+            let store = "\(folder)/\(DiskMedium.folderName)"
+            for path in ["", "/@eaDir", "/#recycle"] { #expect(mkdir(store + path, 0o700) == 0) }
+            let medium = DiskMedium(folder)
+            try await medium.requireEmpty()
+            try await medium.create(.numbered(1), keyFile: [1])
+            #expect(try await medium.identity() == .numbered(1))
+            try await medium.write([9], as: "heads/1")
+            let added = ["/tmp", "/tmp/@eaDir", "/tmp/unheard-of", "/00", "/00/@eaDir", "/heads/@eaDir"]
+            for path in added { #expect(mkdir(store + path, 0o700) == 0) }
+            try await write(to: medium)
+            #expect(try await medium.blobs.packs(after: nil, limit: 9) == [.numbered(5)])
+            #expect(try await medium.names(in: "heads") == ["1"])
+            for path in added { #expect(access(store + path, F_OK) == 0) }
+        }
+    }
+
+    @Test func anUndoneCreationLeavesWhatWasThereBefore() async throws {
+        try await withTemporaryFolder { folder in
+            let store = "\(folder)/\(DiskMedium.folderName)"
+            let medium = DiskMedium(folder)
+            try await medium.create(.numbered(1), keyFile: [1])
+            await medium.undoCreation()
+            #expect(access(store, F_OK) != 0)
+            for path in ["", "/#recycle", "/#recycle/letters"] { #expect(mkdir(store + path, 0o700) == 0) }
+            try await medium.create(.numbered(1), keyFile: [1])
+            await medium.undoCreation()
+            #expect(access(store + "/#recycle/letters", F_OK) == 0)
+            #expect(try await medium.names(in: ".").isEmpty)
+        }
+    }
+
     @Test func readingWritesNothingEvenIfEmptyFoldersAreMissing() async throws {
         try await withStore { (_, medium) throws in
             #expect(try await medium.blobs.packs(after: nil, limit: 9).isEmpty)

@@ -2,11 +2,13 @@ import QuloudCore
 import QuloudCrypto
 import QuloudS3
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite(.serialized) struct BucketConformanceTests {
     @Test(
-        .enabled(if: TestServer.areInstalled, "the S3 servers are not installed"), arguments: ["garage", "seaweedfs"])
+        .enabled(if: TestServer.areInstalled, "the S3 servers are not installed"),
+        arguments: isLongForm ? ["garage", "seaweedfs"] : ["garage"])
     func conformsOnARealServer(_ kind: String) async throws {
         try await TestServer.with(kind) { server in
             try await checkRules(server)

@@ -104,6 +104,22 @@ import Testing
         }
     }
 
+    @Test func aKeyThatMayNotDeleteIsToldWhatItNeeds() async throws {
+        try await TestServer.with("faulty") { server in
+            var settings = try server.client().settings
+            settings.terms = .ownStore
+            let client = S3Client(settings, time: server.time)
+            client.use(
+                try S3Credentials(file: Array("access_key=\(TestServer.keyID)\nsecret_key=\(TestServer.secret)".utf8)))
+            try await server.inject("DELETE / 99 403:AccessDenied\nPUT / 99 403:AccessDenied")
+            await expectAbsent(saying: "s3:DeleteObject") { try await client.delete("old") }
+            await expectAbsent(saying: "--lock-for") { try await client.delete("old") }
+            await expectAbsent(saying: "its permissions") { try await client.put("new", [1]) }
+            try await server.inject("DELETE / 99 403:RequestTimeTooSkewed")
+            await expectAbsent(saying: "clock") { try await client.delete("old") }
+        }
+    }
+
     @Test func oneUnconfirmedWriteFailsTheCommit() async throws {
         try await withStore { server, store in
             for (number, fault) in (transient + lasting).enumerated() where fault != "507:" {
@@ -149,6 +165,17 @@ import Testing
             while try await server.requests().isEmpty {}
             reading.cancel()
             await expectAbsent(saying: "cancelled") { try await reading.value }
+        }
+    }
+
+    @Test func anUploadThatStandsStillIsSentAgainSoon() async throws {
+        try await TestServer.with("faulty") { server in
+            let client = try server.client(stall: 3)
+            try await server.inject("PUT /pack 1 stall")
+            let start = ContinuousClock.now
+            try await client.put("pack", [UInt8](repeating: 7, count: 4 << 20))
+            #expect(ContinuousClock.now - start < .seconds(client.settings.stallSeconds(sending: 4 << 20) - 10))
+            #expect(try await server.requests().count { $0.contains("/pack") } >= 2)
         }
     }
 

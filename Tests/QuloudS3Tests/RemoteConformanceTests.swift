@@ -32,6 +32,20 @@ struct RemoteConformanceTests {
         }
     }
 
+    /// Only a lower bound, which no slow machine can miss.
+    @Test(arguments: combinations) func rcloneKeepsTheUploadLimitAfterAPause(_ combination: RemoteServer.Combination)
+        async throws
+    {
+        try await RemoteServer.with(combination) { server in
+            let medium = try server.medium(uploadRate: { 100_000 })
+            try await medium.create(RemoteServer.id, keyFile: [1])
+            try await Task.sleep(for: .seconds(1))
+            let content = RandomSource.bytes(150_000)
+            let took = try await ContinuousClock().measure { try await medium.write(content, as: "heads/a.1") }
+            #expect(took > .seconds(1.2))
+        }
+    }
+
     @Test(arguments: combinations) func smallFilesAreReplacedWhole(_ combination: RemoteServer.Combination) async throws
     {
         try await RemoteServer.with(combination) { server in
@@ -113,6 +127,22 @@ struct RemoteConformanceTests {
         }
     }
 
+    @Test func anIdleRcloneEndsAndIsStartedAgain() async throws {
+        try await RemoteServer.with(RemoteServer.all[0]) { server in
+            let medium = try server.medium(time: PassingTime(haste: 30))
+            defer { medium.close() }
+            for round: UInt8 in 1...2 {
+                try await medium.write([round], as: "note")
+                let deadline = ContinuousClock.now + .seconds(60)
+                while !server.workFolders.isEmpty, ContinuousClock.now < deadline {
+                    try await Task.sleep(for: .milliseconds(100))
+                }
+                #expect(server.workFolders.isEmpty)
+                #expect(try await medium.read("note") == [round])
+            }
+        }
+    }
+
     @Test func rcloneRunsConfinedWithASecretPassword() async throws {
         try await RemoteServer.with(RemoteServer.all[0]) { server in
             let medium = try await server.store()
@@ -157,6 +187,33 @@ struct RemoteConformanceTests {
             try Data(text.utf8).write(to: URL(fileURLWithPath: file))
             _ = try await medium.identity()
             #expect(try saved.value == server.settings { $0 + "token = new\n" })
+        }
+    }
+
+    @Test func foldersThatANASAddsAreIgnored() async throws {
+        try await RemoteServer.with(RemoteServer.all[0]) { server in
+            let medium = try server.medium()
+            #expect(try await medium.identity() == nil)
+            try await medium.write([1], as: "@eaDir/index")
+            try await medium.requireEmpty()
+            try await medium.create(RemoteServer.id, keyFile: [1])
+            for name in ["heads/1", "heads/@eaDir/index"] { try await medium.write([1], as: name) }
+            #expect(try await medium.names(in: "heads") == ["1"])
+        }
+    }
+
+    @Test func aListingTellsTheSizeOfAnEmptiedPack() async throws {
+        try await RemoteServer.with(RemoteServer.all[0]) { server in
+            let medium = try server.medium()
+            #expect(try await medium.identity() == nil)
+            try await medium.create(RemoteServer.id, keyFile: [1])
+            #expect(try await medium.identity() == RemoteServer.id)
+            for bytes in [pack.bytes, []] {
+                try await medium.write(bytes, as: "\(pack.name.description.prefix(2))/\(pack.name)")
+                let size = Int64(bytes.count)
+                #expect(try await medium.blobs.listing(after: nil, limit: 9) == [ListedPack(pack.name, size: size)])
+                #expect(try await medium.blobs.size(of: pack.name) == size)
+            }
         }
     }
 

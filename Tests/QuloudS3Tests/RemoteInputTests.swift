@@ -65,6 +65,8 @@ import Testing
         #expect(fault("failed to find object: object not found", 404) == .missing)
         #expect(fault("HTTP 404, and no more", 404) != .missing && fault("object not found") != .missing)
         #expect(fault("stat: dial tcp 192.0.2.1:22: connect: connection refused") == .unreachable("connection refused"))
+        let unknown = "certificate signed by unknown authority"
+        #expect(fault("Propfind: tls: failed to verify certificate: x509: \(unknown)") == .untrusted(unknown))
         #expect(fault("<html>quota</html>: 401 Unauthorized") == .login)
         #expect(fault("<html></html>: 507 Insufficient Storage") == .full)
         #expect(fault("Error 403: Quota exceeded, rateLimitExceeded") == .busy("Quota exceeded, rateLimitExceeded"))

@@ -68,6 +68,7 @@ struct RemoteServer: Sendable {
 
     func medium(
         _ path: String = "store", settings: RemoteSettings? = nil, patience: Duration = .seconds(120),
+        time: (any TimeSource)? = nil, uploadRate: @escaping @Sendable () -> Double? = { nil },
         renew: @escaping @Sendable (RemoteSettings) -> Void = { _ in },
         editing edit: (inout RcloneProgram) -> Void = { _ in }
     ) throws -> RcloneMedium {
@@ -77,7 +78,7 @@ struct RemoteServer: Sendable {
         edit(&program)
         return RcloneMedium(
             try #require(RemoteAddress("rclone:box:\(path)")), RemoteSource(load: { settings }, renew: { renew($1) }),
-            program: program, patience: patience, time: PassingTime())
+            program: program, patience: patience, time: time ?? PassingTime(), uploadRate: uploadRate)
     }
 
     /// A store that was made there if it was not yet.
@@ -105,10 +106,12 @@ struct RemoteServer: Sendable {
     }
 }
 
-private struct PassingTime: TimeSource {
+struct PassingTime: TimeSource {
+    /// Makes sleeps this many times shorter.
+    var haste = 1
     private static let start = ContinuousClock.now
     var now: Timestamp { Timestamp(seconds: Int64(time(nil))) }
     var uptime: Duration { ContinuousClock.now - Self.start }
 
-    func sleep(for duration: Duration) async throws { try await Task.sleep(for: duration) }
+    func sleep(for duration: Duration) async throws { try await Task.sleep(for: duration / haste) }
 }

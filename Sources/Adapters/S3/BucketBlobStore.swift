@@ -50,8 +50,12 @@ package struct BucketBlobStore: BlobStore {
     }
 
     package func packs(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
-        let names = try await client.list("", after: name.map(Self.key), limit: limit) { key in
-            PackID(hex: String(key.dropFirst(3))).flatMap { Self.key($0) == key ? $0 : nil }
+        try await listing(after: name, limit: limit).map(\.pack)
+    }
+
+    package func listing(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        let names = try await client.listWithSizes("", after: name.map(Self.key), limit: limit) { key, size in
+            PackID(hex: String(key.dropFirst(3))).flatMap { Self.key($0) == key ? ListedPack($0, size: size) : nil }
         }
         try await requirePresent()
         return names

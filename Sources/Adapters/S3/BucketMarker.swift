@@ -30,7 +30,7 @@ package struct BucketMarker: Sendable {
         }
         // Web consoles represent a folder by an empty object.
         let others = try await client.list("", after: nil, limit: 1) {
-            $0.isEmpty || $0.last == "/" || $0 == "node" ? nil : $0
+            $0.isEmpty || $0.last == "/" || $0 == "node" || SystemEntry.matches($0) ? nil : $0
         }
         guard others.isEmpty else {
             let remedy = expected.map(Self.howToRestore) ?? "use an empty prefix, or finish copying the store"

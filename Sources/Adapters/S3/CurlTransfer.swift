@@ -1,4 +1,5 @@
 import CCurl
+import QuloudSystem
 
 /// The state of libcurl's callbacks during one request.
 final class CurlTransfer {
@@ -6,10 +7,11 @@ final class CurlTransfer {
 
     private let handle: UnsafeMutableRawPointer
     private let sizeMax: Int
-    private let isCancelled: () -> Bool
+    /// Gets the bytes that libcurl has sent and received.
+    private let isCancelled: (Int64) -> Bool
     private(set) var body: [UInt8] = []
 
-    init(_ handle: UnsafeMutableRawPointer, _ sizeMax: Int, _ isCancelled: @escaping () -> Bool) {
+    init(_ handle: UnsafeMutableRawPointer, _ sizeMax: Int, _ isCancelled: @escaping (Int64) -> Bool) {
         (self.handle, self.sizeMax, self.isCancelled) = (handle, sizeMax, isCancelled)
     }
 
@@ -22,8 +24,8 @@ final class CurlTransfer {
         quloud_curl_on_data(handle) { data, size, count, context in
             CurlTransfer.at(context)?.take(UnsafeRawBufferPointer(start: data, count: size * count)) ?? 0
         }
-        quloud_curl_on_progress(handle) { context, _, _, _, _ in
-            CurlTransfer.at(context)?.isCancelled() == false ? 0 : 1
+        quloud_curl_on_progress(handle) { context, _, received, _, sent in
+            CurlTransfer.at(context)?.isCancelled(Int64(received) + Int64(sent)) == false ? 0 : 1
         }
         guard let content else { return curl_easy_perform(handle) }
         // Given a null pointer, libcurl would read the body from standard input.
@@ -51,6 +53,7 @@ final class CurlTransfer {
             body.reserveCapacity(min(sizeMax, Int(length)))
         }
         body += bytes
+        Downlink.count(bytes.count)
         return bytes.count
     }
 }

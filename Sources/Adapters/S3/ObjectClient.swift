@@ -16,15 +16,25 @@ package protocol ObjectClient: Sendable {
     func delete(_ key: String) async throws(BlobStoreError)
     func move(_ key: String, to target: String) async throws(BlobStoreError)
     /// The first `limit` keys in `folder` that `parse` accepts, in ascending order.
-    /// - Parameter folder: empty, or ending in a slash.
-    func list<Item>(
-        _ folder: String, after start: String?, limit: Int, _ parse: (String) -> Item?
+    /// - Parameters:
+    ///   - folder: empty, or ending in a slash.
+    ///   - parse: also gets the object's size, if the listing has it.
+    func listWithSizes<Item>(
+        _ folder: String, after start: String?, limit: Int, _ parse: (String, Int64?) -> Item?
     ) async throws(BlobStoreError) -> [Item]
 }
 
 extension ObjectClient {
+    package func list<Item>(
+        _ folder: String = "", after start: String? = nil, limit: Int, _ parse: (String) -> Item?
+    ) async throws(BlobStoreError) -> [Item] {
+        try await listWithSizes(folder, after: start, limit: limit) { key, _ in parse(key) }
+    }
+
     func names(in folder: String) async throws(BlobStoreError) -> [String] {
-        try await list(folder + "/", after: nil, limit: 100_000) { String($0.dropFirst(folder.count + 1)) }
+        try await list(folder + "/", after: nil, limit: 100_000) {
+            SystemEntry.matches($0) ? nil : String($0.dropFirst(folder.count + 1))
+        }
     }
 
     /// Writes the key file, and then the marker.

@@ -28,7 +28,7 @@ final class Responsiveness: Sendable {
         }
     }
 
-    /// A stalled upload cannot be told from a slow one for minutes. Reporting it has the owner send a small request.
+    /// An upload may be slow, or the service silent. Reporting the wait has the owner send a small request.
     func noteWaiting(since start: Duration) {
         state.withLock { state in
             guard time.uptime - max(start, state.answeredAt) >= Self.silenceMax, delay.value == nil else { return }

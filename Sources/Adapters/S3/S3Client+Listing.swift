@@ -4,8 +4,8 @@ import Synchronization
 /// Lists keys in ascending order, also where the service does not: `rclone serve s3` and directory buckets.
 extension S3Client {
     /// The first `limit` keys in `folder` that `parse` accepts, over as many pages as that takes.
-    package func list<Item>(
-        _ folder: String = "", after start: String? = nil, limit: Int, _ parse: (String) -> Item?
+    package func listWithSizes<Item>(
+        _ folder: String, after start: String?, limit: Int, _ parse: (String, Int64?) -> Item?
     ) async throws(BlobStoreError) -> [Item] {
         // The later parts of one pass over an unordered service come from memory, or each would list everything.
         let isLaterPart = folder.isEmpty && start != nil
@@ -20,14 +20,14 @@ extension S3Client {
         }
         var items: [Item] = []
         for key in keys ?? [] where items.count < limit && key.hasPrefix(folder) && key > start ?? "" {
-            if let item = parse(key) { items.append(item) }
+            if let item = parse(key, nil) { items.append(item) }
         }
         return items
     }
 
     /// Nil if the service turns out not to list in order.
     private func listInOrder<Item>(
-        _ folder: String, after start: String?, limit: Int, _ parse: (String) -> Item?
+        _ folder: String, after start: String?, limit: Int, _ parse: (String, Int64?) -> Item?
     ) async throws(BlobStoreError) -> [Item]? {
         var query = query(for: folder)
         query["start-after"] = start.map { settings.address.prefix + $0 }
@@ -37,7 +37,7 @@ extension S3Client {
             let page = try await page(query, noting: &seen)
             let sequence = (last.map { [$0] } ?? []) + page.keys
             guard zip(sequence, sequence.dropFirst()).allSatisfy(Self.precedes) else { return nil }
-            items += ownKeys(in: page).compactMap(parse)
+            items += ownKeys(in: page).compactMap { parse($0, page.sizes[settings.address.prefix + $0]) }
             guard let token = page.next else { break }
             last = sequence.last
             // libcurl 8.14 signs some of the characters in tokens wrongly, so a token is the last resort.

@@ -15,6 +15,8 @@ package final class S3Client: Sendable {
     package static let objectMax = 1 << 20
     /// Each blob of a damaged pack fails by itself, and the longer pauses would add up to a store that seems to hang.
     private static let cutsMax = 3
+    /// How often an upload that stands still is begun again early, each time after twice as long.
+    private static let stallsMax = 3
     private let reading = BlockingPool(label: "quloud.s3.read", width: width)
     private let writing = BlockingPool(label: "quloud.s3.write", width: width)
     private let idle = Mutex<[S3Connection]>([])
@@ -22,6 +24,8 @@ package final class S3Client: Sendable {
     private let closed = Flag()
     private let versioned = Flag()
     private let needsSignedPayloads = Flag()
+    /// An upload has succeeded after standing still, as behind a proxy that takes it whole and passes it on slowly.
+    private let confirmsLate = Flag()
     /// For a view of the past: the version of each key, and the keys in order.
     let pinned = Mutex<(versions: [String: String], keys: [String])?>(nil)
     /// Of a service that does not list in order: all keys, as of the last listing that began at the start.
@@ -124,7 +128,7 @@ package final class S3Client: Sendable {
             var retryAfter: Duration?
             var message: String?
 
-            switch await exchange(request, credentials) {
+            switch await exchangeDespiteStalls(request, credentials) {
             case .success(let response):
                 if response.version != nil { versioned.raise() }
                 if let value = accept(response) {
@@ -148,7 +152,7 @@ package final class S3Client: Sendable {
                 request.hasUnsignedPayload = false
                 continue
             }
-            var explanation = fault.explanation(in: settings.terms, quoting: message)
+            var explanation = fault.explanation(of: request.method, in: settings.terms, quoting: message)
             if fault.mayBeOfProxy { explanation += WebProxy.remark(for: settings.endpoint.description) }
             let pause =
                 fault.isBusy && settings.busyFor > .zero
@@ -162,18 +166,38 @@ package final class S3Client: Sendable {
                 let isOfObject = fault.mayBeOfObject && request.headers["range"] != nil
                 let kind: BlobStoreError.Kind = fault == .tooLarge ? .tooLarge : isOfObject ? .failed : .absent
                 throw BlobStoreError(
-                    kind, "\(failed): \(explanation)", cause: fault.cause, isArchived: fault.isArchived)
+                    kind, "\(failed): \(explanation)", cause: fault.cause, isArchived: fault.isArchived,
+                    remedy: fault.hint)
             }
         }
     }
 
-    private func exchange(_ request: S3Request, _ credentials: S3Credentials) async -> Result<S3Response, S3Fault> {
+    /// A connection that has hung says nothing about the service, so it counts as no attempt and has no deadline.
+    private func exchangeDespiteStalls(_ request: S3Request, _ credentials: S3Credentials) async
+        -> Result<S3Response, S3Fault>
+    {
+        guard request.body.count >= Uplink.largeWrite else { return await exchange(request, credentials, stall: nil) }
+        let first = Duration.seconds(settings.stallSeconds)
+        var stalls = 0
+        while true {
+            let isPatient = stalls >= Self.stallsMax || confirmsLate.isRaised
+            let stall = UploadStall(limit: isPatient ? nil : first * (1 << stalls))
+            let result = await exchange(request, credentials, stall: stall)
+            if (try? result.get())?.status == 200, stall.longest >= first { confirmsLate.raise() }
+            guard case .failure(.cancelled) = result, stall.hasExpired else { return result }
+            stalls += 1
+        }
+    }
+
+    private func exchange(_ request: S3Request, _ credentials: S3Credentials, stall: UploadStall?) async -> Result<
+        S3Response, S3Fault
+    > {
         let cancelled = Flag()
         return await withTaskCancellationHandler {
             await (request.method == "GET" ? reading : writing).run { [self] in
                 let connection = idle.withLock { $0.popLast() } ?? S3Connection()
                 let start = time.uptime
-                let result = connection.send(request, settings, credentials) {
+                let result = connection.send(request, settings, credentials, stall: stall) {
                     self.responsiveness.noteWaiting(since: start)
                     return cancelled.isRaised || self.closed.isRaised
                 }

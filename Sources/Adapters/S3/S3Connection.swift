@@ -1,4 +1,5 @@
 import CCurl
+import QuloudCore
 import QuloudSystem
 import Synchronization
 
@@ -11,7 +12,7 @@ final class S3Connection: Sendable {
 
     /// Blocks. Follows no redirect, so requests reach only the configured endpoint, and a proxy on the way.
     func send(
-        _ request: S3Request, _ settings: S3Settings, _ credentials: S3Credentials,
+        _ request: S3Request, _ settings: S3Settings, _ credentials: S3Credentials, stall: UploadStall?,
         isCancelled: @escaping @Sendable () -> Bool
     ) -> Result<S3Response, S3Fault> {
         guard !isCancelled() else { return .failure(.cancelled) }
@@ -30,9 +31,10 @@ final class S3Connection: Sendable {
             Self.configure(handle, settings, bodySize: request.body.count)
             if !settings.endpoint.isOnLoopback { sockets.watch(handle) }
             // libcurl asks whenever it has sent something.
-            let transfer = CurlTransfer(handle, request.responseMax) { [sockets] in
+            let transfer = CurlTransfer(handle, request.responseMax) { [sockets] moved in
                 if request.body.count >= Uplink.largeWrite { sockets.pace() }
-                return isCancelled()
+                stall?.note(sockets.bytesAcknowledged &+ UInt64(clamping: moved))
+                return isCancelled() || stall?.hasExpired == true
             }
             return Self.perform(request, on: handle, transfer)
         }
@@ -56,6 +58,13 @@ final class S3Connection: Sendable {
     private static func perform(
         _ request: S3Request, on handle: UnsafeMutableRawPointer, _ transfer: CurlTransfer
     ) -> Result<S3Response, S3Fault> {
+        let reason = UnsafeMutablePointer<CChar>.allocate(capacity: Int(CURL_ERROR_SIZE))
+        reason.initialize(repeating: 0, count: Int(CURL_ERROR_SIZE))
+        quloud_curl_pointer(handle, CURLOPT_ERRORBUFFER, reason)
+        defer {
+            quloud_curl_pointer(handle, CURLOPT_ERRORBUFFER, nil)
+            reason.deallocate()
+        }
         let code = transfer.perform(sending: request.method == "PUT" ? request.body : nil)
         let (status, hasETag) = (quloud_curl_status(handle), transfer.header("ETag") != nil)
         switch code {
@@ -70,6 +79,9 @@ final class S3Connection: Sendable {
         case CURLE_WRITE_ERROR: return .failure(status == 200 && hasETag ? .tooLarge : .unconfirmed)
         case CURLE_PARTIAL_FILE where [200, 206].contains(status) && hasETag && request.method == "GET":
             return .failure(.cutShort)
+        case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE:
+            // It may quote a name from the certificate.
+            return .failure(.untrusted(String(cString: reason).plain(sizeMax: 200)))
         case CURLE_ABORTED_BY_CALLBACK: return .failure(.cancelled)
         case CURLE_OPERATION_TIMEDOUT: return .failure(.timedOut("the service does not respond"))
         default: return .failure(.transport(curl_easy_strerror(code).map { String(cString: $0) } ?? "libcurl failed"))

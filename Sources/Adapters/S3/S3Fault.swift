@@ -4,6 +4,8 @@ import QuloudCore
 enum S3Fault: Error, Sendable, Equatable {
     /// No complete response arrived.
     case transport(String)
+    /// The service's certificate was rejected, for this reason. A captive portal causes that too, and passes.
+    case untrusted(String)
     /// The service began to send an object, and ended the response early, as MinIO does at a damaged block.
     case cutShort
     /// A stage of connecting, or the transfer, made no progress in time.
@@ -30,7 +32,7 @@ enum S3Fault: Error, Sendable, Equatable {
 
     var isTransient: Bool {
         switch self {
-        case .transport, .cutShort, .timedOut, .unconfirmed: true
+        case .transport, .untrusted, .cutShort, .timedOut, .unconfirmed: true
         case .refused(let status, let code):
             [408, 429, 500, 502, 503, 504].contains(status) || Self.transientCodes.contains(code)
                 || Self.isThrottling(code)
@@ -45,7 +47,7 @@ enum S3Fault: Error, Sendable, Equatable {
     var cause: BlobStoreError.Cause? {
         switch self {
         case .timedOut: return .unresponsive
-        case .transport, .unconfirmed: return .unreachable
+        case .transport, .untrusted, .unconfirmed: return .unreachable
         case .cutShort: return .unreadable
         case .tooLarge, .cancelled: return nil
         case .refused(let status, let code):
@@ -70,10 +72,12 @@ enum S3Fault: Error, Sendable, Equatable {
 
     var isArchived: Bool { if case .refused(_, "InvalidObjectState"?) = self { true } else { false } }
 
+    var hint: String? { if case .untrusted = self { UntrustedCertificate.hint } else { nil } }
+
     /// No S3 service has answered.
     var mayBeOfProxy: Bool {
         switch self {
-        case .transport, .timedOut, .unconfirmed, .refused(_, nil): true
+        case .transport, .untrusted, .timedOut, .unconfirmed, .refused(_, nil): true
         case .refused, .cutShort, .tooLarge, .cancelled: false
         }
     }
@@ -95,12 +99,13 @@ enum S3Fault: Error, Sendable, Equatable {
     }
 
     /// The cause, and what to do about it.
-    func explanation(in terms: S3Terms = .holder, quoting message: String? = nil) -> String {
+    func explanation(of method: String, in terms: S3Terms, quoting message: String?) -> String {
         switch self {
         case .transport(let text), .timedOut(let text): "\(text); check the network and \(terms.endpoint)"
+        case .untrusted(let reason): UntrustedCertificate.explanation(reason)
         case .refused(let status, let code):
             "HTTP \(status)\(code.map { " " + $0 } ?? "")\(message.map { " (\"\($0)\")" } ?? ""); "
-                + Self.remedy(status, code ?? "", terms)
+                + Self.remedy(method, status, code ?? "", terms)
         case .cutShort: "the download keeps breaking off; the object may be damaged, or the connection unstable"
         case .unconfirmed: "the response is incomplete or not from an S3 service; check \(terms.endpoint)"
         case .tooLarge: "the response is too large"
@@ -108,7 +113,7 @@ enum S3Fault: Error, Sendable, Equatable {
         }
     }
 
-    private static func remedy(_ status: Int, _ code: String, _ terms: S3Terms) -> String {
+    private static func remedy(_ method: String, _ status: Int, _ code: String, _ terms: S3Terms) -> String {
         if isThrottling(code) { return "the service is throttling requests" }
         return switch (status, code) {
         case (_, "NoSuchBucket"): "check \(terms.bucket), or create the bucket"
@@ -119,6 +124,8 @@ enum S3Fault: Error, Sendable, Equatable {
         case (_, "QuotaExceeded"), (507, _): "the bucket is full; raise its quota, or \(terms.whenFull)"
         case (_, "AuthorizationHeaderMalformed"), (300..<400, _):
             "check \(terms.region) and \(terms.endpoint.replacing("[holder] ", with: ""))"
+        case (403, "AccessDenied") where method == "DELETE":
+            "the node needs to delete outdated data, so allow \(terms.key) s3:DeleteObject\(terms.insteadOfDenial)"
         case (401, _), (403, _): "check \(terms.key), its permissions and the bucket's quota"
         case (501, _): "the service lacks this feature"
         case (429, _), (500..., _): "the service is overloaded or down"

@@ -45,7 +45,8 @@ package final class S3Medium: BucketMedium {
     package func requireEmpty() async throws(BlobStoreError) {
         // Web consoles represent a folder by an empty object, and an interrupted `create` leaves the other two.
         let others = try await client.list(limit: 1) {
-            $0.isEmpty || $0.last == "/" || $0 == StoreKeyFile.name || $0 == "probe" ? nil : $0
+            $0.isEmpty || $0.last == "/" || $0 == StoreKeyFile.name || $0 == "probe" || SystemEntry.matches($0)
+                ? nil : $0
         }
         guard !others.isEmpty else { return }
         throw BlobStoreError(.failed, "\(client.settings.address) is not empty, and has no store; use an empty prefix")

@@ -43,11 +43,14 @@ package struct S3Terms: Sendable {
     let key: String
     /// Besides raising the quota.
     let whenFull: String
+    /// For a user who has denied deletion in order to protect the bucket.
+    let insteadOfDenial: String
 
     package static let holder = S3Terms(
         bucket: "the name in [holder] store", endpoint: "[holder] s3_endpoint", region: "[holder] s3_region",
-        key: "the key in [holder] s3_credentials_file", whenFull: "lower [holder] capacity")
+        key: "the key in [holder] s3_credentials_file", whenFull: "lower [holder] capacity", insteadOfDenial: "")
     package static let ownStore = S3Terms(
         bucket: "the bucket's name", endpoint: "the endpoint", region: "the region", key: "the access key",
-        whenFull: "prune old snapshots")
+        whenFull: "prune old snapshots",
+        insteadOfDenial: "; to stop ransomware, use a bucket with Object Lock and --lock-for instead")
 }

@@ -26,5 +26,7 @@ final class S3Sockets: Sendable {
         }
     }
 
+    var bytesAcknowledged: UInt64 { open.withLock { $0.reduce(0) { $0 &+ TCPReading(of: $1).bytesAcknowledged } } }
+
     func pace() { open.withLock { for socket in $0 { Uplink.shared.pace(socket) } } }
 }

@@ -78,6 +78,16 @@ extension Configuration.Store {
         self = all.store
     }
 
+    /// A store that becomes another kind, such as a disk back from a server, drops what only the old kind could use.
+    package mutating func move(to newPlace: String) throws(Failure) {
+        let (oldKind, fresh) = (site.kind, Self())
+        try set("place", to: newPlace)
+        guard site.kind != oldKind else { return }
+        (endpoint, region, credentialsFile) = (fresh.endpoint, fresh.region, fresh.credentialsFile)
+        (lockFor, asOf) = (fresh.lockFor, fresh.asOf)
+        if site.isDisk { counts = false }
+    }
+
     /// What does not fit together, apart from a missing id.
     package var complaints: [String] {
         guard site.kind != .remote else {

@@ -1,3 +1,4 @@
+import QuloudCore
 import Testing
 
 @testable import QuloudConfiguration
@@ -22,6 +23,24 @@ import Testing
         (disk.replacing("'usb'", with: "'../x'"), "is not a name"),
         ("[owner]\nenabled = false\n" + disk, "requires [owner]"),
     ]
+
+    @Test(arguments: ["/mnt/usb", "rclone:box:usb", "s3://a/c"])
+    func aStoreThatMovesKeepsOnlyWhatFitsItsNewKind(place: String) throws {
+        var store = Configuration.Store()
+        (store.place, store.endpoint, store.credentialsFile) = ("s3://a/b", "https://s3.example", "/key")
+        (store.lockFor, store.counts, store.isOffSite) = (.seconds(86_400), true, true)
+        var expected = store.site.kind == StoreSite(place).kind ? store : Configuration.Store()
+        (expected.place, expected.counts, expected.isOffSite) = (place, !StoreSite(place).isDisk, true)
+        try store.move(to: place)
+        #expect(store == expected)
+    }
+
+    @Test func aDiskComesBackFromAServer() throws {
+        var store = Configuration.Store()
+        (store.place, store.credentialsFile) = ("rclone:box:usb/quloud-store", "/rclone.conf")
+        try store.move(to: "/mnt/usb")
+        #expect(store.complaints.isEmpty)
+    }
 
     @Test(arguments: faults)
     func mistakesAreNamed(text: String, complaint: String) {

@@ -64,8 +64,7 @@ struct BlobLayout: Sendable {
             throw StoreRefusal(path.text, expecting: expected, .missing)
         }
         guard let found = try BlobMarker.read(in: root) else {
-            // A file system of its own has this folder from the start.
-            let isEmpty = try root.names().allSatisfy { $0 == Array("lost+found".utf8) }
+            let isEmpty = try root.names().allSatisfy(SystemEntry.matches(bytes:))
             throw StoreRefusal(path.text, expecting: expected, isEmpty ? .empty : .unmarked)
         }
         guard found == expected else { throw StoreRefusal(path.text, expecting: expected, .foreign(found)) }
@@ -92,10 +91,16 @@ struct BlobLayout: Sendable {
         if changed { try root.sync() }
         guard let id = known ?? BlobMarker.draw() else { throw Errno(EIO, "generate the store id") }
         if try !BlobMarker.isCurrent(in: root) { try BlobMarker.write(id, in: root, at: path) }
-        let temporary = directories[256]
-        for name in try temporary.names() { try temporary.unlink(name) }
+        try clear(directories[256])
         return BlobLayout(
             id: id, root: root, shards: Array(directories[..<256]), quarantine: directories[257])
+    }
+
+    private static func clear(_ temporary: FileDescriptor) throws(Errno) {
+        for name in try temporary.names() where !SystemEntry.matches(bytes: name) {
+            // No version has made a folder there.
+            do { try temporary.unlink(name) } catch  where error.code == EISDIR {}
+        }
     }
 
     /// Whether these are still the directories of the store: asked when a call fails strangely, before that is believed.

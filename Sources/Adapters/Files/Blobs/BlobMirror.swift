@@ -58,8 +58,10 @@ package struct BlobMirror: Sendable {
         for folder in try from.names() where Self.isPart(folder) {
             do { try to.makeDirectory(folder, mode: 0o700) } catch  where error.code == EEXIST {}
             let (old, new) = (try from.openForReading(folder, O_DIRECTORY), try to.openForReading(folder, O_DIRECTORY))
-            let names = try old.names()
-            for name in Set(try new.names()).subtracting(names) { try new.remove(name) }
+            let names = try old.names().filter { !SystemEntry.matches(bytes: $0) }
+            for name in Set(try new.names()).subtracting(names) where !SystemEntry.matches(bytes: name) {
+                try new.remove(name)
+            }
             for name in names {
                 // The holder may have deleted it meanwhile.
                 do { progress(try copy(name, from: old, to: new)) } catch

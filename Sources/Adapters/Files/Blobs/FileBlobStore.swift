@@ -243,6 +243,18 @@ package final class FileBlobStore: BlobStore, SleepingDisk {
         }
     }
 
+    package func listing(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        let names = try await packs(after: name, limit: limit)
+        return try await reading.run { () throws(BlobStoreError) in
+            names.map { pack in
+                let path = PackPath(pack)
+                let status = try? self.layout.shards[path.shard].status(of: path.name)
+                self.reading.noteProgress()
+                return ListedPack(pack, size: status.map { Int64($0.size) })
+            }
+        }
+    }
+
     /// `nil` for files that are no packs, or lie in the wrong directory.
     private static func key(_ name: [UInt8], in shard: Int) -> PackID? {
         guard let key = PackID(hex: String(decoding: name, as: UTF8.self)) else { return nil }

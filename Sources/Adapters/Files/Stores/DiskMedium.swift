@@ -146,9 +146,20 @@ package final class DiskMedium: StoreMedium, WatchedDisk {
             guard let parent = try? FileDescriptor.open(Array(place.utf8), O_RDONLY | O_DIRECTORY) else { return }
             // The trial of a new store leaves that folder empty.
             let heads = try? FileDescriptor.open(Array("\(folder)/heads".utf8), O_RDONLY | O_DIRECTORY).names()
-            guard heads?.isEmpty ?? !FileAccess.exists(folder + "/heads") else { return }
-            try? parent.removeTree(Array(Self.folderName.utf8))
+            guard heads?.allSatisfy(SystemEntry.matches(bytes:)) ?? !FileAccess.exists(folder + "/heads") else {
+                return
+            }
+            try? Self.removeOwn(Array(Self.folderName.utf8), in: parent)
         }
+    }
+
+    /// The folder may have been there before, with a NAS's recycle bin in it. That stays, and so do the folders above it.
+    private static func removeOwn(_ name: [UInt8], in parent: FileDescriptor) throws(Errno) {
+        let folder = try parent.openForReading(name, O_DIRECTORY)
+        for entry in try folder.names() where !SystemEntry.matches(bytes: entry) {
+            do { try folder.unlink(entry) } catch  where error.code == EISDIR { try removeOwn(entry, in: folder) }
+        }
+        do { try parent.removeDirectory(name) } catch  where error.code == ENOTEMPTY {}
     }
 
     package func room() async throws(BlobStoreError) -> DiskRoom? {
@@ -183,7 +194,9 @@ package final class DiskMedium: StoreMedium, WatchedDisk {
         try await inStore(subfolder == "." ? "list" : "list \(subfolder) in") { (folder) throws(Errno) in
             do throws(Errno) {
                 let directory = try FileDescriptor.open(Array("\(folder)/\(subfolder)".utf8), O_RDONLY | O_DIRECTORY)
-                return try directory.names().map { String(decoding: $0, as: UTF8.self) }
+                return try directory.names().map { String(decoding: $0, as: UTF8.self) }.filter {
+                    !SystemEntry.matches($0)
+                }
             } catch  where error.code == ENOENT {
                 return []
             }

@@ -54,6 +54,10 @@ final class RestingBlobStore: BlobStore {
 
     func room() async throws(BlobStoreError) -> DiskRoom { try await store().room() }
 
+    func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        try await store().listing(after: pack, limit: limit)
+    }
+
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await store().packs(after: pack, limit: limit)
     }

@@ -27,6 +27,8 @@ final class RcloneClient: ObjectClient {
     private static let unfinishedFor: Duration = .seconds(3 * 3600)
     /// Other uploads may have taken this much at the time of a failure, and have been deleted since.
     private static let nearlyFull: Int64 = 64 << 20
+    /// Bytes a second. With less, the uploads that share it would miss their deadlines.
+    private static let leastLimit = Double(4 * S3Settings.leastRate)
     private static let remote = RcloneSandbox.alias + ":"
     private static let root = JSONValue.string(remote)
     private static let spool = JSONValue.string(RcloneSandbox.writable)
@@ -34,8 +36,13 @@ final class RcloneClient: ObjectClient {
 
     let line: RcloneLine
     private let sweptAt = Mutex<Duration?>(nil)
+    private let uploadRate: @Sendable () -> Double?
+    private let wasLimited = Flag()
+    private let unsynced = Mutex(UnsyncedFiles())
 
-    init(_ line: RcloneLine) { self.line = line }
+    init(_ line: RcloneLine, uploadRate: @escaping @Sendable () -> Double?) {
+        (self.line, self.uploadRate) = (line, uploadRate)
+    }
 
     /// A pool's thread may hold the line until a command has exited, which would leave rclone's folder behind.
     deinit { line.close() }
@@ -69,11 +76,13 @@ final class RcloneClient: ObjectClient {
     /// Every backend may leave a part of a file under its name, so the file gets that name last.
     func put(_ key: String, _ bytes: [UInt8]) async throws(BlobStoreError) {
         await sweep()
+        unsynced.withLock { $0.forget(key) }
         let result = try await line.attempt { rclone throws(RcloneFault) in
             let name = "\(line.time.now.milliseconds / 1000)-\(Hex.encode(RandomSource.bytes(12)))"
             let temporary = "\(Self.unfinished)/\(name)"
             try await spool(bytes, as: name, in: rclone)
             do throws(RcloneFault) {
+                try await limitUploads(of: rclone)
                 var upload = Self.moving(name, in: Self.spool, to: temporary)
                 upload.sending = bytes.count
                 try await confirm(upload, rclone)
@@ -89,6 +98,31 @@ final class RcloneClient: ObjectClient {
         if case .failure(let fault) = result {
             throw error(fault, "write", key, kind: fault == .full ? .full : .absent)
         }
+        unsynced.withLock { $0.add(.init(key: key, size: bytes.count, writtenAt: line.time.uptime)) }
+    }
+
+    /// Fails as for an outage if the newest files are gone or cut short, since that is how a power cut shows.
+    func requireNewestFiles() async throws(BlobStoreError) {
+        for file in unsynced.withLock({ $0.due(at: line.time.uptime) }) {
+            let size: Int64?
+            switch try await send(Self.lookingUp(file.key), accept: Self.lookup) {
+            case .success(let found): size = found.item?.size
+            case .failure(.missing): size = nil
+            case .failure(let fault): throw error(fault, "read", file.key)
+            }
+            guard unsynced.withLock({ $0.settle(file) }), size != Int64(file.size) else { continue }
+            throw BlobStoreError(
+                .absent, "\(line.address) has lost files that were just written, as after a power cut",
+                cause: .unreachable, remedy: "a running node lists the store, and writes them again")
+        }
+    }
+
+    /// The node's limit only spaces packs out, and each would fill the router's buffer. Call it before every upload:
+    /// an idle rclone saves up a burst of 4 MiB, which setting the limit discards.
+    private func limitUploads(of rclone: RcloneProcess) async throws(RcloneFault) {
+        let rate = uploadRate().map { Int(min(max($0, Self.leastLimit), 1e12)) }
+        if rate != nil { wasLimited.raise() }
+        if wasLimited.isRaised { try await confirm(RcloneRequest(uploadRate: rate), rclone) }
     }
 
     /// A full spool is this machine's problem, and must not pass for a full server.
@@ -100,8 +134,7 @@ final class RcloneClient: ObjectClient {
     }
 
     private func requireSize(_ size: Int, of name: String, _ rclone: RcloneProcess) async throws(RcloneFault) {
-        let request = RcloneRequest("stat", ["fs": Self.root, "remote": .string(name), "opt": Self.brief])
-        let found = try await line.send(request, to: rclone) { $0.status == 200 ? $0.decoded(Lookup.self) : nil }
+        let found = try await line.send(Self.lookingUp(name), to: rclone, accept: Self.lookup)
         guard found.item?.size == Int64(size) else { throw .other("the server has kept only a part of the file") }
     }
 
@@ -141,6 +174,7 @@ final class RcloneClient: ObjectClient {
     }
 
     func delete(_ key: String) async throws(BlobStoreError) {
+        unsynced.withLock { $0.forget(key) }
         let request = RcloneRequest("deletefile", ["fs": Self.root, "remote": .string(key)])
         if case .failure(let fault) = try await send(request, accept: Self.isDone), fault != .missing {
             throw error(fault, "delete", key)
@@ -148,6 +182,7 @@ final class RcloneClient: ObjectClient {
     }
 
     func move(_ key: String, to target: String) async throws(BlobStoreError) {
+        unsynced.withLock { $0.forget(key) }
         let request = Self.moving(key, in: Self.root, to: target)
         if case .failure(let fault) = try await send(request, accept: Self.isDone), fault != .missing {
             throw error(fault, "move", key)
@@ -155,23 +190,26 @@ final class RcloneClient: ObjectClient {
     }
 
     /// One folder at a time, so that no request grows with the store.
-    func list<Item>(
-        _ folder: String, after start: String?, limit: Int, _ parse: (String) -> Item?
+    func listWithSizes<Item>(
+        _ folder: String, after start: String?, limit: Int, _ parse: (String, Int64?) -> Item?
     ) async throws(BlobStoreError) -> [Item] {
         let start = start ?? ""
-        let top = try await keys(in: folder).filter { $0 > start || $0.last == "/" && start.hasPrefix($0) }
+        let top = try await keys(in: folder).keys.sorted().filter {
+            $0 > start || $0.last == "/" && start.hasPrefix($0)
+        }
         var (items, rest) = ([Item](), top[...])
         while items.count < limit, !rest.isEmpty {
             let group = Array(rest.prefix(S3Client.width))
             rest = rest.dropFirst(group.count)
-            items += try await expand(group).filter { $0 > start && $0.last != "/" }.compactMap(parse)
+            let found = try await expand(group).filter { $0.key > start && $0.key.last != "/" }
+            items += found.sorted { $0.key < $1.key }.compactMap { parse($0.key, $0.value < 0 ? nil : $0.value) }
         }
         return Array(items.prefix(max(0, limit)))
     }
 
     /// Replaces each folder by its content.
-    private func expand(_ keys: [String]) async throws(BlobStoreError) -> [String] {
-        let results = await withTaskGroup(of: Result<[String], BlobStoreError>.self) { group in
+    private func expand(_ keys: [String]) async throws(BlobStoreError) -> [String: Int64] {
+        let results = await withTaskGroup(of: Result<[String: Int64], BlobStoreError>.self) { group in
             for key in keys where key.last == "/" {
                 group.addTask {
                     do throws(BlobStoreError) { return .success(try await self.keys(in: key)) } catch {
@@ -181,22 +219,22 @@ final class RcloneClient: ObjectClient {
             }
             return await group.reduce(into: []) { $0.append($1) }
         }
-        var all = keys
-        for result in results { all += try result.get() }
-        return all.sorted()
+        var all = Dictionary(keys.map { ($0, Int64(-1)) }, uniquingKeysWith: max)
+        for result in results { all.merge(try result.get(), uniquingKeysWith: max) }
+        return all
     }
 
-    /// In order. Folders end in a slash.
-    private func keys(in folder: String) async throws(BlobStoreError) -> [String] {
-        Set(try await entries(in: String(folder.dropLast())).map { folder + $0.name + ($0.isFolder ? "/" : "") })
-            .sorted()
+    /// With their sizes, which are negative if unknown. Folders end in a slash.
+    private func keys(in folder: String) async throws(BlobStoreError) -> [String: Int64] {
+        let found = try await entries(in: String(folder.dropLast()))
+        return Dictionary(found.map { (folder + $0.name + ($0.isFolder ? "/" : ""), $0.size) }, uniquingKeysWith: max)
     }
 
-    /// Empty for a folder that does not exist.
+    /// Empty for a folder that does not exist. Leaves out what the server's system has put there.
     func entries(in folder: String) async throws(BlobStoreError) -> [Entry] {
         let request = RcloneRequest("list", ["fs": Self.root, "remote": .string(folder), "opt": Self.brief])
         switch try await send(request, accept: { $0.status == 200 ? $0.decoded(Listing.self)?.list : nil }) {
-        case .success(let entries): return entries
+        case .success(let entries): return entries.filter { !SystemEntry.matches($0.name) }
         case .failure(.missing): return []
         case .failure(let fault): throw error(fault, "list", folder)
         }
@@ -205,6 +243,14 @@ final class RcloneClient: ObjectClient {
     private static func moving(_ name: String, in source: JSONValue, to target: String) -> RcloneRequest {
         RcloneRequest(
             "movefile", ["srcFs": source, "srcRemote": .string(name), "dstFs": root, "dstRemote": .string(target)])
+    }
+
+    private static func lookingUp(_ name: String) -> RcloneRequest {
+        RcloneRequest("stat", ["fs": root, "remote": .string(name), "opt": brief])
+    }
+
+    private static func lookup(_ response: RcloneRequest.Response) -> Lookup? {
+        response.status == 200 ? response.decoded(Lookup.self) : nil
     }
 
     private static func isDone(_ response: RcloneRequest.Response) -> Bool? { response.status == 200 ? true : nil }
@@ -224,6 +270,7 @@ final class RcloneClient: ObjectClient {
         -> BlobStoreError
     {
         let place = "\(line.address)" + (key.isEmpty || line.address.path.isEmpty ? key : "/" + key)
-        return BlobStoreError(kind, "cannot \(verb) \(place): \(fault.explanation)", cause: fault.cause)
+        return BlobStoreError(
+            kind, "cannot \(verb) \(place): \(fault.explanation)", cause: fault.cause, remedy: fault.hint)
     }
 }

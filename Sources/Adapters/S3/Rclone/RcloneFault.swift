@@ -5,6 +5,10 @@ package enum RcloneFault: Error, Sendable, Equatable {
     /// The server has said that there is no such file or folder.
     case missing
     case unreachable(String)
+    /// Nothing accepts SSH connections there, or a firewall has seen too many of them.
+    case turnedAway
+    /// The server's TLS certificate was rejected, for this reason.
+    case untrusted(String)
     /// The server asks for a pause, or has not answered rclone in time.
     case busy(String)
     case login
@@ -33,7 +37,11 @@ package enum RcloneFault: Error, Sendable, Equatable {
                 .missing
             } else if has("knownhosts:") {
                 .hostKey
-            } else if has("dial tcp", "no such host", "x509:", "tls:", "proxyconnect") {
+            } else if has("x509:") {
+                .untrusted(reason)
+            } else if has("couldn't connect ssh"), has("connection refused") {
+                .turnedAway
+            } else if has("dial tcp", "no such host", "tls:", "proxyconnect") {
                 .unreachable(reason)
             } else if has("unable to authenticate", "401 unauthorized", "invalid_grant", "token expired", "530 login")
                 || has("logon is invalid", "empty token", "private key", "invalid_client", "decrypt password")
@@ -72,7 +80,7 @@ package enum RcloneFault: Error, Sendable, Equatable {
     /// The state of a store whose request has been given up with this fault.
     var cause: BlobStoreError.Cause? {
         switch self {
-        case .unreachable, .ended: .unreachable
+        case .unreachable, .turnedAway, .untrusted, .ended: .unreachable
         case .busy, .silent: .unresponsive
         case .login, .hostKey, .denied: .refused
         case .other, .cutShort, .missing: .unreadable
@@ -83,24 +91,30 @@ package enum RcloneFault: Error, Sendable, Equatable {
     /// A connection may have gone stale, and rclone is started again.
     var isWorthRepeating: Bool {
         switch self {
-        case .unreachable, .other, .ended, .cutShort: true
-        case .missing, .busy, .login, .hostKey, .denied, .full, .silent, .cancelled: false
+        case .unreachable, .untrusted, .other, .ended, .cutShort: true
+        case .missing, .turnedAway, .busy, .login, .hostKey, .denied, .full, .silent, .cancelled: false
         }
     }
 
     /// Whether the server may work, and fail only for the file that was asked for.
     var mayBeOfFile: Bool { if case .other = self { true } else { self == .cutShort || self == .denied } }
 
+    var hint: String? { if case .untrusted = self { UntrustedCertificate.hint } else { nil } }
+
     /// The cause, and what to do about it.
     var explanation: String {
         switch self {
         case .missing: "the server does not have a file or folder that it has just confirmed"
         case .unreachable(let reason): "rclone could not connect (\(reason)); check the network and the server"
+        case .turnedAway:
+            "rclone could not connect (connection refused); check that the server runs, and whether its firewall "
+                + "limits new connections"
+        case .untrusted(let reason): UntrustedCertificate.explanation(reason)
         case .busy(let reason): "the server is overloaded or does not respond (\(reason))"
         case .login: "the server refuses the login; check the remote's user, and its password, key or token"
         case .hostKey:
-            "the server's host key is not in the remote's known_hosts_file; if it is the right server, put all keys "
-                + "that `ssh-keyscan` shows there"
+            "the server's host key is not in the remote's known_hosts_file, or not of the type that rclone asks for, "
+                + "which may differ from ssh's; if it is the right server, put all keys that `ssh-keyscan` shows there"
         case .denied: "permission denied; check the account's permissions on the server"
         case .full: "the server is full; free some space there, raise its quota, or prune old snapshots"
         case .other(let text): "rclone says \"\(text)\"; check the server, its free space and the path"

@@ -14,7 +14,8 @@ package struct RemoteSource: Sendable {
     ) { (self.load, self.renew) = (load, renew) }
 }
 
-/// Sends requests to the rclone of one store. It starts rclone when it is needed, and again after it has ended or hung.
+/// Sends requests to the rclone of one store. It starts rclone when it is needed, also after it has ended or hung, and
+/// ends it when it is idle.
 final class RcloneLine: Sendable {
     private typealias Start = Task<Result<RcloneProcess, BlobStoreError>, Never>
 
@@ -24,13 +25,25 @@ final class RcloneLine: Sendable {
         var start: Start?
         var process: RcloneProcess?
         var isClosed = false
+        /// The attempts that are under way.
+        var users = 0
+        /// All that have begun.
+        var attempts = 0
+        var idleTimer: Task<Void, Never>?
 
         mutating func stop() {
             start?.cancel()
+            idleTimer?.cancel()
             process?.end()
-            (start, process) = (nil, nil)
+            (start, process, idleTimer) = (nil, nil, nil)
         }
     }
+
+    /// Bridges the pauses within a backup. An idle rclone holds some 50 MB, and starts again within a second.
+    private static let idleFor: Duration = .seconds(30)
+    /// rclone closes a file after it has responded.
+    private static let closing: Duration = .milliseconds(200)
+    private static let allTurns = 1 << 20
 
     let address: RemoteAddress
     let time: any TimeSource
@@ -39,6 +52,8 @@ final class RcloneLine: Sendable {
     private let source: RemoteSource
     private let patience: Duration
     private let state = Mutex(State())
+    /// An attempt takes one, or all of them to run alone.
+    private let turns = ByteGate(capacity: allTurns)
     /// Each request may take a connection of its own, and SFTP servers commonly allow ten.
     private let asking = BlockingPool(label: "quloud.rclone", width: 6)
     private let uploading = BlockingPool(label: "quloud.rclone.upload", width: 3)
@@ -73,14 +88,17 @@ final class RcloneLine: Sendable {
     func attempt<Value>(
         _ work: (RcloneProcess) async throws(RcloneFault) -> Value
     ) async throws(BlobStoreError) -> Result<Value, RcloneFault> {
+        let (number, hadCompany) = beginUse()
+        defer { endUse() }
         let start = time.uptime
         var (attempt, repeats) = (0, 0)
+        var isAlone = false
         while true {
             attempt += 1
             let rclone = try await running()
             let fault: RcloneFault
             do {
-                let value = try await work(rclone)
+                let value = try await takeTurn(isAlone: isAlone) { () throws(RcloneFault) in try await work(rclone) }
                 responsiveness.noteAnswer()
                 await saveTokens(of: rclone)
                 return .success(value)
@@ -96,8 +114,23 @@ final class RcloneLine: Sendable {
             }
             if fault != .cancelled { responsiveness.noteAnswer() }
             repeats += 1
-            guard fault.isWorthRepeating, repeats < 2 else { return .failure(fault) }
+            if fault.isWorthRepeating, repeats < 2 { continue }
+            // Some servers allow few open files, and refuse another one as they would a forbidden file.
+            guard fault.mayBeOfFile, !isAlone, hadCompany || state.withLock({ $0.attempts != number }) else {
+                return .failure(fault)
+            }
+            isAlone = true
         }
+    }
+
+    private func takeTurn<Value>(isAlone: Bool, _ work: () async throws(RcloneFault) -> Value)
+        async throws(RcloneFault) -> Value
+    {
+        let count = isAlone ? Self.allTurns : 1
+        do { try await turns.enter(count) } catch { throw .cancelled }
+        defer { turns.leave(count) }
+        if isAlone { try? await time.sleep(for: Self.closing) }
+        return try await work()
     }
 
     /// - Parameter accept: nil for a response that is not a success.
@@ -119,6 +152,27 @@ final class RcloneLine: Sendable {
         let response = try result.get()
         if let value = accept(response) { return value }
         throw response.fault(hiding: state.withLock { $0.settings?.current.secrets } ?? [])
+    }
+
+    private func beginUse() -> (number: Int, hasCompany: Bool) {
+        state.withLock { state in
+            state.users += 1
+            state.attempts += 1
+            state.idleTimer?.cancel()
+            return (state.attempts, state.users > 1)
+        }
+    }
+
+    private func endUse() {
+        state.withLock { state in
+            state.users -= 1
+            guard state.users == 0, state.start != nil else { return }
+            state.idleTimer = Task { [weak self, time] in
+                try? await time.sleep(for: Self.idleFor)
+                // A new attempt cancels this under the same lock.
+                self?.state.withLock { if !Task.isCancelled { $0.stop() } }
+            }
+        }
     }
 
     private func running() async throws(BlobStoreError) -> RcloneProcess {

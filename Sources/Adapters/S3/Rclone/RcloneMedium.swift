@@ -9,11 +9,14 @@ package final class RcloneMedium: StoreMedium {
     /// - Parameters:
     ///   - source: asked at each `identity`, so that new settings need no restart.
     ///   - patience: how long rclone may be silent, or the server busy.
+    ///   - uploadRate: the limit in bytes a second, now; nil for none.
     package init(
         _ address: RemoteAddress, _ source: RemoteSource, program: RcloneProgram = RcloneProgram(),
-        patience: Duration = MediumDeadline.unresponsive, time: any TimeSource
+        patience: Duration = MediumDeadline.unresponsive, time: any TimeSource,
+        uploadRate: @escaping @Sendable () -> Double? = { nil }
     ) {
-        client = RcloneClient(RcloneLine(address, source, program: program, patience: patience, time: time))
+        let line = RcloneLine(address, source, program: program, patience: patience, time: time)
+        client = RcloneClient(line, uploadRate: uploadRate)
     }
 
     package var delay: Latest<BlobStoreError?> { client.line.responsiveness.delay }
@@ -23,6 +26,7 @@ package final class RcloneMedium: StoreMedium {
         try await client.line.reload()
         let id = try await BucketMarker(client).store()
         found.update { $0 = $0 ?? id }
+        if id == found.value { try await client.requireNewestFiles() }
         return id.map { NodeID($0.value) }
     }
 
@@ -32,7 +36,7 @@ package final class RcloneMedium: StoreMedium {
 
     package func requireEmpty() async throws(BlobStoreError) {
         // An interrupted `create` leaves the first two.
-        let harmless = [StoreKeyFile.name, RcloneClient.unfinished, "lost+found"]
+        let harmless = [StoreKeyFile.name, RcloneClient.unfinished]
         for entry in try await client.entries(in: "") where !harmless.contains(entry.name) {
             // A store that was emptied may have kept its folders.
             if entry.isFolder, try await client.entries(in: entry.name).isEmpty { continue }

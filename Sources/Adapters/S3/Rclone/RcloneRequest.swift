@@ -29,6 +29,13 @@ struct RcloneRequest: Sendable {
         body = Array(parameters.text.utf8)
     }
 
+    /// Limits what rclone sends to the server, in bytes a second; nil lifts the limit.
+    init(uploadRate: Int?) {
+        (target, header) = ("core/bwlimit", "Content-Type: application/json")
+        let parameters: JSONValue = ["rate": .string(uploadRate.map { "\($0)B:off" } ?? "off")]
+        body = Array(parameters.text.utf8)
+    }
+
     /// - Parameter root: a remote with its colon, or a folder of rclone's.
     init(reading name: String, in root: String, at offset: Int64, count: Int) {
         target = "%5B\(root)%5D/" + Self.escaped(name)
@@ -75,7 +82,7 @@ struct RcloneRequest: Sendable {
             (CURLOPT_UPLOAD_BUFFERSIZE, 256 << 10),
         ]
         for (option, number) in numbers { quloud_curl_number(handle, option, number) }
-        let transfer = CurlTransfer(handle, responseMax, isCancelled)
+        let transfer = CurlTransfer(handle, responseMax) { _ in isCancelled() }
         let code = transfer.perform(sending: body)
         guard code != CURLE_ABORTED_BY_CALLBACK, !isCancelled() else { return .failure(.cancelled) }
         guard rclone.isRunning else { return .failure(.ended) }

@@ -131,6 +131,10 @@ final class BucketGate: MeteredStore {
 
     func quarantine(_ pack: PackID) async throws(BlobStoreError) { try await using { try await $0.quarantine(pack) } }
 
+    func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        try await doing(.listing) { try await $0.listing(after: pack, limit: limit) }
+    }
+
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await doing(.listing) { try await $0.packs(after: pack, limit: limit) }
     }

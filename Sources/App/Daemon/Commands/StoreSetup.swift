@@ -171,7 +171,8 @@ package struct StoreSetup: Sendable {
 
     private func create(on medium: any StoreMedium) async throws -> Prepared {
         guard !store.isReadOnly, !configuration.owner.readOnly else {
-            throw Failure(.notFound, "there is no store to read in \(store.place)", hint: "check the place")
+            throw await choice.incompleteStore(on: medium)
+                ?? Failure(.notFound, "there is no store to read in \(store.place)", hint: "check the place")
         }
         let (free, warnings) = try await check.requireSpace(in: medium)
         let key = try await ask(.new)
@@ -203,9 +204,14 @@ package struct StoreSetup: Sendable {
         guard stat(folder, &status) == 0, status.st_uid != geteuid(), status.st_mode & 0o002 == 0,
             status.st_gid != getegid() || status.st_mode & 0o020 == 0
         else { return }
+        guard let advice = WriteAdvice.ifOwnerless(store.place, store: store.name) else {
+            throw Failure(
+                .failed, "the node's user could not write to \(folder), which belongs to user \(status.st_uid)",
+                hint: "if you made that folder, remove it; if its file system cannot keep owners, mount it with "
+                    + "`-o uid=\(geteuid())`")
+        }
         throw Failure(
-            .failed, "the node's user could not write to \(store.place), whose file system has no owners",
-            hint: WriteAdvice.ifOwnerless(store.place, store: store.name) ?? "mount it with `-o uid=\(geteuid())`")
+            .failed, "the node's user could not write to \(store.place), whose file system has no owners", hint: advice)
     }
 
 }

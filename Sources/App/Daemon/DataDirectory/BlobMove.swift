@@ -36,7 +36,7 @@ struct BlobMove: Sendable {
             let folder = try FileDescriptor.open(Array(target.utf8), O_RDONLY | O_DIRECTORY)
             let known = try file.read()
             if known?.source != source || known?.target != target {
-                guard try folder.names().isEmpty else {
+                guard try folder.names().allSatisfy(SystemEntry.matches(bytes:)) else {
                     throw Failure(.usage, "\(target) is not empty", hint: "delete that folder, or choose another disk")
                 }
                 let free = try folder.room().free

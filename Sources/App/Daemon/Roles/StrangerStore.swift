@@ -62,7 +62,7 @@ struct StrangerStore: Sendable {
     func requireOwnFolder() throws {
         guard try StoreOpening(directory: directory, blobs: blobs).note() == nil, !holder.blobDirectory.isEmpty,
             let names = try? FileDescriptor.open(Array(blobs.utf8), O_RDONLY | O_DIRECTORY).names(),
-            names.contains(where: { !$0.elementsEqual("lost+found".utf8) })
+            names.contains(where: { !SystemEntry.matches(bytes: $0) })
         else { return }
         throw Failure(.usage, "\(blobs) is not empty", hint: "give strangers a folder of their own")
     }

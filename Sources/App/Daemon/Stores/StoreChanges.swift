@@ -72,6 +72,7 @@ package struct StoreChanges: StoreAdministration {
 
     package func beginReplacing(_ old: String, by new: String) async throws -> [String] {
         let configuration = try await load()
+        let doubts = [configuration.doubt(aboutReplacing: old, by: new)].compactMap(\.self)
         if try Self.heir(new, of: old, in: configuration) != configuration.store(called: new) {
             try await edit { [paths] edit in
                 let before = try edit.before(paths)
@@ -82,9 +83,9 @@ package struct StoreChanges: StoreAdministration {
         let stores = try await node.perform(StoresRequest()) { _ in }
         guard let needed = stores.first(where: { $0.name == old })?.sealedBytes,
             let space = stores.first(where: { $0.name == new })?.space, space.ownBytes + space.roomBytes < needed
-        else { return [] }
+        else { return doubts }
         let has = Wording.bytes(space.ownBytes + space.roomBytes)
-        return ["store \(new) has room for \(has), but store \(old) holds \(Wording.bytes(needed))"]
+        return doubts + ["store \(new) has room for \(has), but store \(old) holds \(Wording.bytes(needed))"]
     }
 
     /// The new store with the settings that it takes over.
@@ -201,6 +202,15 @@ package struct StoreChanges: StoreAdministration {
 }
 
 extension Configuration {
+    /// A warning if the two names look swapped. The file has the stores in the order in which they were added.
+    package func doubt(aboutReplacing old: String, by new: String) -> String? {
+        guard let going = stores.firstIndex(where: { $0.name == old }),
+            let staying = stores.firstIndex(where: { $0.name == new }), staying < going, stores[staying].replaces != old
+        else { return nil }
+        return "this removes store \(old), which was added after store \(new); to remove \(new) instead, the command "
+            + "is `quloud stores replace \(Wording.argument(new)) \(Wording.argument(old))`"
+    }
+
     fileprivate func store(called name: String) throws(Failure) -> Store {
         if let store = stores.first(where: { $0.name == name }) { return store }
         throw Failure(.notFound, "there is no store named \(name)", hint: "run `quloud stores` to list the stores")

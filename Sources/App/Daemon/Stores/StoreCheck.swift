@@ -46,10 +46,10 @@ package struct StoreCheck: Sendable {
             try await Self.requireMounted(store.place)
             try await Self.onDisk(store.place) { try requireWritable() }
         }
-        let free = try await explained {
-            try await medium.requireEmpty()
-            return try await medium.room()?.freeBytes
+        do { try await medium.requireEmpty() } catch {
+            throw await choice.incompleteStore(on: medium) ?? Failure(ofStore: error)
         }
+        let free = try await explained { try await medium.room()?.freeBytes }
         if let free, free < Self.leastRoom {
             throw Failure(
                 .failed, "the disk in \(store.place) is full: it has \(Wording.bytes(free)) free",

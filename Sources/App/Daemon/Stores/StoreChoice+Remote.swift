@@ -55,9 +55,11 @@ extension StoreSite {
         throw Failure(.usage, "\(place) is not of the form rclone:REMOTE:PATH", hint: "see `quloud help stores`")
     }
 
-    func remoteMedium(given: Latest<[UInt8]>?) throws(Failure) -> RcloneMedium {
+    func remoteMedium(given: Latest<[UInt8]>?, uploadRate: @escaping @Sendable () -> Double?) throws(Failure)
+        -> RcloneMedium
+    {
         let address = try remoteAddress()
         let source = given.map { RemoteSource(address, given: $0) } ?? RemoteSource(address, file: credentialsFile)
-        return RcloneMedium(address, source, time: SystemTime())
+        return RcloneMedium(address, source, time: SystemTime(), uploadRate: uploadRate)
     }
 }

@@ -58,7 +58,7 @@ package struct StoreChoice: Sendable, Equatable {
     /// - Parameter keys: refuses a store of any other phrase.
     func found(for keys: OwnerKeys?) async throws -> Configuration.Store {
         let content = try await look()
-        guard let id = content.id else { throw await nothing(in: content.medium) }
+        guard let id = content.id else { throw await nothing(in: content.medium, for: keys) }
         var found = store
         (found.id, found.name) = (id.description, content.isExport ? "handed-back" : "source")
         found.isReadOnly = found.isReadOnly || content.isExport
@@ -74,7 +74,8 @@ package struct StoreChoice: Sendable, Equatable {
         guard let file = content.keyFile.flatMap(StoreKeyFile.init) else { throw Failure.damagedKey(at: store.site) }
         let files = try await StoreKeyFile.all(on: content.medium)
         guard let key = files.compactMap({ $0.open(with: keys) }).first else {
-            throw file.owner == keys.headKey ? Failure.damagedKey(at: store.site) : Failure.otherPhrase(at: store.site)
+            guard file.owner != keys.headKey else { throw Failure.damagedKey(at: store.site) }
+            throw Failure.otherPhrase(at: store.site, wasEntered: true)
         }
         if OwnStore.isName(key.name) { found.name = key.name }
         return found
@@ -94,7 +95,7 @@ package struct StoreChoice: Sendable, Equatable {
         if store.credentialsFile.hasPrefix(configuration.directory.credentials + "/") { unlink(store.credentialsFile) }
     }
 
-    private func nothing(in medium: any StoreMedium) async -> Failure {
+    private func nothing(in medium: any StoreMedium, for keys: OwnerKeys?) async -> Failure {
         let wasDeleted = await (medium as? S3Medium)?.hasDeletedStore()
         if wasDeleted == true {
             return Failure(
@@ -104,6 +105,7 @@ package struct StoreChoice: Sendable, Equatable {
                     : "the store in \(store.place) was deleted, but the bucket has its old versions",
                 hint: "use --as-of TIME, with a time after the last good backup and before the damage")
         }
+        if let failure = await incompleteStore(on: medium, for: keys) { return failure }
         guard store.site.kind != .remote else {
             return Failure(
                 .notFound, "there is no store in \(store.place)",

@@ -12,8 +12,12 @@ extension StorePorts {
     init(_ environment: NodeEnvironment) {
         let indexes = StoreIndexes(
             environment.directory, isBeside: environment.configuration.value.links.isBesideDaemon)
+        let uploadRate: @Sendable () -> Double? = {
+            environment.configuration.value.limits.rules.up.rate(at: SystemTime().now)
+        }
         self.init(
-            medium: { try $0.medium() }, openIndex: { try await indexes.open($0, log: environment.logger.noting) },
+            medium: { try $0.medium(uploadRate: uploadRate) },
+            openIndex: { try await indexes.open($0, log: environment.logger.noting) },
             keepIndexes: indexes.keep, sharesDisk: { await environment.configuration.value.folder(onDiskOf: $0) != nil }
         )
         foldersOnDisk = { await $0.folders(onItsDiskAmong: $1).map(Set.init) }
@@ -24,12 +28,16 @@ extension StorePorts {
 }
 
 extension StoreSite {
-    /// - Parameter credentials: instead of the content of its file.
-    func medium(credentials given: Latest<[UInt8]>? = nil) throws -> any StoreMedium {
+    /// - Parameters:
+    ///   - given: instead of the content of its file.
+    ///   - uploadRate: for rclone, whose connections the node cannot pace.
+    func medium(credentials given: Latest<[UInt8]>? = nil, uploadRate: @escaping @Sendable () -> Double? = { nil })
+        throws -> any StoreMedium
+    {
         switch kind {
         case .disk: DiskMedium(place)
         case .bucket: try bucketMedium(given: given?.value)
-        case .remote: try remoteMedium(given: given)
+        case .remote: try remoteMedium(given: given, uploadRate: uploadRate)
         }
     }
 

@@ -30,7 +30,12 @@ package struct BlobStoreError: Error, Sendable, Equatable, CustomStringConvertib
     package let description: String
     /// The object is in a bucket's archive, and cannot be read until somebody has it restored.
     package let isArchived: Bool
-    package init(_ kind: Kind, _ description: String, cause: Cause? = nil, isArchived: Bool = false) {
+    /// What to do, if the usual advice for its cause would mislead.
+    package let remedy: String?
+    package init(
+        _ kind: Kind, _ description: String, cause: Cause? = nil, isArchived: Bool = false, remedy: String? = nil
+    ) {
+        self.remedy = remedy
         self.kind = kind
         self.cause = cause
         self.description = description
@@ -95,6 +100,16 @@ package protocol BlobStore: Sendable {
 
     /// Names in ascending order after `pack`, for rebuilding the index and for finding orphans.
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID]
+
+    /// The same packs, with their sizes where the store can tell them without a request for each.
+    func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack]
+}
+
+package struct ListedPack: Sendable, Equatable {
+    package let pack: PackID
+    package let size: Int64?
+
+    package init(_ pack: PackID, size: Int64?) { (self.pack, self.size) = (pack, size) }
 }
 
 extension BlobStoreError: ExplainedError {

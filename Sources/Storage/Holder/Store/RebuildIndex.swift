@@ -29,7 +29,7 @@ package struct RebuildIndex: Sendable {
 
     /// - Parameters:
     ///   - progress: told after each step what was found so far, and which share of the store lies behind.
-    ///   - gone: gets the packs that the index knows and the store lacks.
+    ///   - gone: gets the packs that the index knows and the store lacks, wholly or in part.
     package func run(
         progress: @Sendable (Adoption, Double) -> Void = { _, _ in }, gone: (([PackID]) async throws -> Void)? = nil
     ) async throws -> Adoption {
@@ -53,7 +53,7 @@ package struct RebuildIndex: Sendable {
                 }
                 progress(sum, Self.share(before: packs.last))
             }
-            try await gone?(stretch.gone)
+            try await gone?(stretch.gone + stretch.shortened)
             position = stretch.end
             progress(sum, Self.share(before: position))
         } while position != nil

@@ -6,7 +6,7 @@ package struct StoreListing: Sendable {
 
     package init(_ context: HolderContext) { self.context = context }
 
-    /// - Parameter lost: gets the chunks of packs that are gone, before the index forgets them.
+    /// - Parameter lost: gets the chunks that are gone, with their pack or with its end, before the index forgets them.
     package func compare(trustingTables: Bool, lost: ([ChunkID]) async throws -> Void) async throws -> Adoption {
         try await withoutActuallyEscaping(lost) { lost in
             try await RebuildIndex(context, trustsTables: trustingTables).run(progress: { _, _ in }) { packs in
@@ -58,12 +58,24 @@ package struct StoreListing: Sendable {
 
     private func forget(_ pack: PackID, _ lost: ([ChunkID]) async throws -> Void) async throws {
         // A listing may lag behind a write.
-        guard try await context.blobs.size(of: pack) == nil else { return }
+        if let size = try await context.blobs.size(of: pack) { return try await forget(beyond: size, in: pack, lost) }
         let holdings = try await context.index.holdings(in: [pack])
         try await lost(holdings.map(\.chunk))
         try await context.changes.changing(Set(holdings.map(\.key))) {
             try await context.index.remove(context.index.holdings(in: [pack]))
         }
         try await context.index.commit([], [.removed(pack)])
+    }
+
+    /// The blobs before the cut stay, since they may be the only replicas. The others become dead space, so that the
+    /// pack is deleted or rewritten like any other.
+    private func forget(beyond size: Int64, in pack: PackID, _ lost: ([ChunkID]) async throws -> Void) async throws {
+        @Sendable func cutOff() async throws -> [Holding] {
+            try await context.index.holdings(in: [pack]).filter { $0.place.offset + Int64($0.storedSize) > size }
+        }
+        let holdings = try await cutOff()
+        guard !holdings.isEmpty else { return }
+        try await lost(holdings.map(\.chunk))
+        try await context.changes.changing(Set(holdings.map(\.key))) { try await context.index.remove(cutOff()) }
     }
 }

@@ -8,12 +8,18 @@ struct StoreStretch: Sendable {
     let orphans: [PackID]
     /// Packs that the index knows, and the store does not list.
     let gone: [PackID]
+    /// Packs of an own store that it lists as shorter than the index knows, as after a power cut on its server.
+    let shortened: [PackID]
     /// The last name that was looked at; `nil` when there is nothing behind.
     let end: PackID?
 
     init(after position: PackID?, limit: Int, in context: HolderContext) async throws {
         let records = try await context.index.packs(.after(position), limit: limit)
-        let names = try await context.blobs.packs(after: position, limit: limit)
+        let listed =
+            context.settings.isOwnStore
+            ? try await context.blobs.listing(after: position, limit: limit)
+            : try await context.blobs.packs(after: position, limit: limit).map { ListedPack($0, size: nil) }
+        let names = listed.map(\.pack)
         // As far as both are known.
         let end = [records.map(\.pack), names].filter { $0.count == limit }.compactMap(\.last).min()
         func isInside(_ pack: PackID) -> Bool { end.map { pack <= $0 } ?? true }
@@ -29,6 +35,7 @@ struct StoreStretch: Sendable {
             if let size = try? await context.blobs.size(of: pack), size > length { orphans.append(pack) }
         }
         gone = Set(lengths.keys).subtracting(names).filter(isInside).sorted()
+        shortened = listed.filter { ($0.size ?? .max) < lengths[$0.pack] ?? 0 }.map(\.pack).filter(isInside)
         known = Set(records.map(\.pack).filter(isInside)).subtracting(orphans).count
         (self.orphans, self.end) = (orphans, end)
     }

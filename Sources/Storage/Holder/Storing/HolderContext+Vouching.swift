@@ -30,7 +30,8 @@ extension HolderContext {
                 var unreadable = held
                 unreadable.state = .damaged
                 try await index.commit([unreadable])
-                await localOwner?.foundUnreadable(held.chunk)
+                // An archived pack is intact, and is reported as archived.
+                if await !isArchived(held.place.pack) { await localOwner?.foundUnreadable(held.chunk) }
                 return .gone
             case .unreadable: return .busy
             case .damaged, .missing: return .gone

@@ -61,6 +61,11 @@ final class RehearsalMedium: StoreMedium {
             isDisk ? try await base.room() : DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60)
         }
 
+        func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+            // Its index is made from these packs, so there is no earlier size to compare.
+            try await packs(after: pack, limit: limit).map { ListedPack($0, size: nil) }
+        }
+
         func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
             guard let names = shown.value else { return try await base.packs(after: pack, limit: limit) }
             return Array(names.drop { name in pack.map { name <= $0 } ?? false }.prefix(limit))

@@ -17,7 +17,7 @@ extension Failure {
             case nil where error.kind == .full: "free some space there, or raise its cap or quota, and try again"
             case .refused, .readOnly, nil: "`quloud help stores` explains the settings of a store"
             }
-        self.init(.failed, error.description, hint: hint)
+        self.init(.failed, error.description, hint: error.remedy ?? hint)
     }
 
     init(_ error: any Error, of store: OwnStore) {
@@ -25,9 +25,10 @@ extension Failure {
             self.init(ofStore: error)
             return
         }
-        let what = store.site.isBucket ? "set a new key" : "give the node a corrected rclone.conf"
+        // A bucket also refuses for a wrong clock or a missing permission, and its message then names the remedy.
+        let when = store.site.isBucket ? "if the key has changed" : "to give the node a corrected rclone.conf"
         let newKey =
-            "to \(what), run `sudo quloud stores edit \(Wording.argument(store.name)) --credentials FILE`"
+            "\(when), run `sudo quloud stores edit \(Wording.argument(store.name)) --credentials FILE`"
         let newOwner = "run `\(store.addCommand)` to give it to the node's user"
         self.init(.failed, error.description, hint: store.site.isDisk ? newOwner : newKey)
     }

@@ -34,6 +34,10 @@ struct StoreBlobs: BlobStore {
         isDisk ? try await base.room() : DiskRoom(freeBytes: 1 << 60, totalBytes: 1 << 60)
     }
 
+    func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        try await base.listing(after: pack, limit: limit)
+    }
+
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await base.packs(after: pack, limit: limit)
     }

@@ -38,6 +38,7 @@ package actor StoreKeeper {
             sockets[store.id] = (socket, Task { [opener] in await socket.run(polls: opener.isDaemon) })
         }
         context.stores.lookAgain.set { [weak self] in await self?.lookAgain() }
+        context.stores.awaitOpening.set { [weak self] in try await self?.awaitOpening($0) }
         context.stores.unmount.set(opener.ports.unmount)
         context.stores.checkDisks.set { [weak self] in await self?.checkDisks() }
         context.stores.examineSources.set { [weak self] in try await self?.examineSources(of: $0) }
@@ -80,6 +81,17 @@ package actor StoreKeeper {
         }
         for (socket, number) in looks where !socket.hasLooked(number) {
             if await !canGoOn(without: socket.id) { try? await socket.awaitLook(number) }
+        }
+    }
+
+    private func awaitOpening(_ isNeeded: @Sendable (NodeID) -> Bool) async throws {
+        let stores = context.stores
+        func isAwaited(_ id: NodeID) -> Bool { stores[id]?.isBeingOpened == true && isNeeded(id) }
+        let looks = sockets.sorted { $0.key < $1.key }.filter { isAwaited($0.key) }
+            .map { (socket: $0.value.socket, number: $0.value.socket.askForLook()) }
+        // The first store that opens may be enough.
+        while looks.contains(where: { isAwaited($0.socket.id) && !$0.socket.hasLooked($0.number) }) {
+            try await context.time.sleep(for: .milliseconds(250))
         }
     }
 

@@ -104,11 +104,14 @@ struct StoreOpener: Sendable {
 }
 
 extension Failure {
-    package static func otherPhrase(at site: StoreSite) -> Failure {
+    /// - Parameter wasEntered: the phrase came from the user, who may have taken the wrong one.
+    package static func otherPhrase(at site: StoreSite, wasEntered: Bool = false) -> Failure {
         Failure(
             .wrongKey, "the store in \(site.place) belongs to another recovery phrase",
-            hint: "it is another owner's, or the phrase was replaced; a store opens with the phrase that was current "
-                + "when it was last used, and after a recovery from another source also with later ones")
+            hint: (wasEntered ? "check that you entered the phrase for these backups; if so, the store" : "it")
+                + " is another owner's, or the phrase was replaced; a store opens with the phrase that was current "
+                + "when it was last used, and after a recovery from another source also with later ones"
+                + (wasEntered ? "" : ". If it has a lost machine's backups, run `quloud recover` with their phrase"))
     }
 
     package static func damagedKey(at site: StoreSite) -> Failure {

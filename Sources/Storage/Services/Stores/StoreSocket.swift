@@ -285,7 +285,10 @@ actor StoreSocket {
         // Opening fails unless the store is still there, so this is not the id of the mount point.
         let fileSystem = site.isDisk ? try await medium.fileSystemID() : "\(site.endpoint) \(site.place)"
         // A store in a new place may be an incomplete copy.
-        let mayLackPacks = missesPacks || known.record.emptiedAt != nil || known.record.fileSystem != fileSystem
+        // rclone cannot have a server sync, so one that was down may have lost its newest packs.
+        let wasDown = lastFailure != nil && StoreKind(place: site.place) == .remote
+        let mayLackPacks =
+            wasDown || missesPacks || known.record.emptiedAt != nil || known.record.fileSystem != fileSystem
         let opened = try await opener.open(known.store, on: medium, mayLackPacks: mayLackPacks)
         (open, missesPacks) = (opened, false)
         if isDoubted || context.stores[id]?.record.failures.of(.listing) != nil {

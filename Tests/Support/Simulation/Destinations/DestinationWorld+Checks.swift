@@ -57,6 +57,12 @@ extension DestinationWorld {
             problem = statusProblem(status)
             return problem == nil
         }
+        // A prune's world wants one replica, so a repair may release the stranger's. Its trouble then no longer matters.
+        if cell.route == .stranger, cell.job == .prune, healthy?.route.isStore == false,
+            try await owner.service.context.catalog.replicas(after: nil, on: subject.id, limit: 1).isEmpty
+        {
+            problem = nil
+        }
         if let problem { fail(.truth, "status \(problem): \(Self.text(of: status.findings))") }
         for finding in status.findings { await checkCommands(in: finding.hint) }
         let blame = status.findings.filter { $0.about == healthy?.name && isAlarm($0) }

@@ -43,6 +43,11 @@ struct FaultyBlobs: BlobStore {
         return faults.room(try await base.room())
     }
 
+    func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        try await pass(.listPacks)
+        return try await base.listing(after: pack, limit: limit)
+    }
+
     func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await pass(.listPacks)
         return try await base.packs(after: pack, limit: limit)

@@ -153,6 +153,11 @@ struct MountedBlobs: BlobStore {
         try await look("look for room")
         return try await inner.room()
     }
+    func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        try await look("list")
+        return try await inner.listing(after: pack, limit: limit)
+    }
+
     func packs(after name: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await look("list")
         return try await inner.packs(after: name, limit: limit)

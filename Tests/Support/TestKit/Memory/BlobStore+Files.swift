@@ -60,6 +60,10 @@ extension WrappedStore {
         try await wrapped.punch(holes, in: pack)
     }
 
+    package func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        try await wrapped.listing(after: pack, limit: limit)
+    }
+
     package func packs(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [PackID] {
         try await wrapped.packs(after: pack, limit: limit)
     }

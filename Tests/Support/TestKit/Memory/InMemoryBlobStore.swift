@@ -162,6 +162,11 @@ package final class InMemoryBlobStore: BlobStore, SleepingDisk {
         }
     }
 
+    package func listing(after pack: PackID?, limit: Int) async throws(BlobStoreError) -> [ListedPack] {
+        let names = try await packs(after: pack, limit: limit)
+        return state.withLock { state in names.map { ListedPack($0, size: state.files[$0]?.size) } }
+    }
+
     private func present<Value>(
         _ work: (inout State) throws(BlobStoreError) -> Value
     ) throws(BlobStoreError) -> Value {
@@ -239,6 +244,9 @@ extension InMemoryBlobStore {
             state.files[pack]?.size = last
         }
     }
+
+    /// As a power cut leaves a file that was not synced.
+    package func cut(_ pack: PackID, to size: Int64) { state.withLock { $0.files[pack]?.size = size } }
 
     /// As a snapshot of a virtual machine has it.
     package func copy() -> InMemoryBlobStore {

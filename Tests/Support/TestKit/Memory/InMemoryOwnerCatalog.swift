@@ -7,6 +7,8 @@ import Synchronization
 package final class InMemoryOwnerCatalog: Sendable {
     /// How often the bytes of a metadata chunk were asked for.
     package let sealedReads = Latest(0)
+    /// Runs once, when the last audit is next asked for. Status does that in the middle of its reads.
+    package let interruption = Latest<(@Sendable () async -> Void)?>(nil)
 
     struct State {
         /// `liveReplicas` is not kept here: see `current`.
@@ -367,7 +369,12 @@ extension InMemoryOwnerCatalog: SnapshotCatalog {
     }
 
     package func note(_ audit: AuditNote) async throws(CatalogError) { state.withLock { $0.lastAudit = audit } }
-    package func lastAudit() async throws(CatalogError) -> AuditNote? { state.withLock(\.lastAudit) }
+    package func lastAudit() async throws(CatalogError) -> AuditNote? {
+        let work = interruption.value
+        interruption.set(nil)
+        await work?()
+        return state.withLock(\.lastAudit)
+    }
     package func note(_ drill: DrillNote) async throws(CatalogError) {
         state.withLock { $0.drills[drill.set] = drill }
     }

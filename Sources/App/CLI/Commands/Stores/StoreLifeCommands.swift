@@ -42,8 +42,13 @@ struct ReplaceStoreCommand: Command {
             let status = try await session.perform(StoresRequest()).first { $0.name == old }
             return try session.conclude(status, text: "store \(old) is no longer being replaced; both stores stay", nil)
         }
-        let stores = try session.existingNode().configuration.stores
-        for warning in try await changes.beginReplacing(old, by: new) { session.output.warning(warning) }
+        let configuration = try session.existingNode().configuration
+        let (stores, doubt) = (configuration.stores, configuration.doubt(aboutReplacing: old, by: new))
+        // Before the edit, after which the running node may finish at once.
+        if let doubt { try session.confirm(despite: doubt, hint: "name the old store first, and then the new one") }
+        for warning in try await changes.beginReplacing(old, by: new) where warning != doubt {
+            session.output.warning(warning)
+        }
         session.output.note(
             "forgotten snapshots are not copied; `quloud undelete` works until the old store is removed")
         session.output.note("copying and checking; if you interrupt this, the running node goes on by itself")

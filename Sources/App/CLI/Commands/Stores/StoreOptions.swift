@@ -69,7 +69,7 @@ struct StoreOptions: Sendable, Equatable {
     /// - Parameter known: what the options leave alone stays as it is there.
     func choice(at place: String?, from known: Configuration.Store?, _ session: Session) throws -> StoreChoice {
         var store = known ?? Configuration.Store()
-        if let place { try store.set("place", to: Self.normalised(place, session)) }
+        if let place { try store.move(to: Self.normalised(place, session)) }
         for (key, value) in values.sorted(by: { $0.key < $1.key }) { try store.set(key, to: value) }
         var choice = try withCredentials(store, from: known, session)
         if known == nil, values["off_site"] == nil { choice.store.isOffSite = choice.isFarAway }

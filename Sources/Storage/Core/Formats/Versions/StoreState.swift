@@ -15,7 +15,7 @@ package struct StoreState: Sendable, Equatable {
         case hung = 1
         case absent, unwritable, unreadable, missingFiles
 
-        /// For the holder's owners.
+        /// Owners are told `faultText`, which also knows of archived objects.
         package var text: String {
             switch self {
             case .hung: "its disk or bucket does not respond"
@@ -40,6 +40,12 @@ package struct StoreState: Sendable, Equatable {
     package var isArchived = false
 
     package init() {}
+
+    /// The fault in words, for the holder's owners. A bucket that is archived as a whole has no failing disk.
+    package var faultText: String? {
+        guard fault == .unreadable, isArchived else { return fault?.text }
+        return "its objects are archived, and need a storage class with instant access"
+    }
 
     var encoded: [UInt8] {
         var writer = WireWriter()
