@@ -112,6 +112,15 @@ import Testing
         }
     }
 
+    @Test(.longForm) func aCatalogIsMissedWithoutTheMarkOfACleanStop() async throws {
+        try await withBackups { pair in
+            await pair.host.stop()
+            try remove("catalog", of: pair.host)
+            try await pair.host.must("fix")
+            try await expectWorks(pair.host, of: pair)
+        }
+    }
+
     @Test(.longForm) func theOwnerKeyComesFromThePhraseAndNoOtherPhraseChangesAnything() async throws {
         try await withBackups { pair in
             let member = pair.member

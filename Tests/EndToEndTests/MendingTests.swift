@@ -110,6 +110,96 @@ import Testing
         #expect(!FileAccess.exists(new.data + "/inheritance.json"))
     }
 
+    private static let outdatedSets = [
+        "set papers (which differs here)", "set photos (which is missing here, so it is not backed up)",
+    ]
+
+    /// Adds a set, changes a policy and backs up. Returns the configuration from before that.
+    private func outgrowConfiguration(of site: Site) async throws -> String {
+        let old = text(site.node.configuration)
+        try await site.node.must("sets", "add", "photos", site.folder.path + "/photos")
+        try await site.node.must("sets", "edit", "papers", "--keep-monthly", "7")
+        try await site.backUp()
+        return old
+    }
+
+    @Test func aReloadWarnsOfEachSetThatIsGone() async throws {
+        let site = try await Site()
+        let old = try await outgrowConfiguration(of: site)
+        try await site.node.start()
+        try old.write(toFile: site.node.configuration, atomically: false, encoding: .utf8)
+        let said = try await site.node.run("reload").text
+        #expect(said.contains("no longer has the set photos") && !said.contains("papers"), "\(said)")
+        await site.node.stop()
+    }
+
+    @Test func aRecoveryWithoutACatalogNamesTheSetsThatAnOldConfigurationLacks() async throws {
+        let site = try await Site()
+        let node = site.node
+        let old = try await outgrowConfiguration(of: site)
+        try old.write(toFile: node.configuration, atomically: false, encoding: .utf8)
+        try site.lose("catalog", "node.toml.last")
+        let report = try await node.run("recover", "--words-file", site.words, "--json").object(RecoverReport.self)
+        #expect(report.settings?.kept == Self.outdatedSets)
+        #expect(try await gaps(.withheld, of: node) == Self.outdatedSets)
+    }
+
+    @Test func anOldCopyOfANodeNamesTheNewerSettingsThatItLacks() async throws {
+        let site = try await Site()
+        let (node, files) = (site.node, FileManager.default)
+        try await site.backUp()
+        let (configuration, copy) = (text(node.configuration), site.folder.path + "/copy")
+        try files.copyItem(atPath: node.data, toPath: copy)
+        try await node.must("sets", "add", "photos", site.folder.path + "/photos")
+        try await node.must("sets", "edit", "papers", "--keep-monthly", "7")
+        try await site.backUp()
+        try files.removeItem(atPath: node.data)
+        try files.moveItem(atPath: copy, toPath: node.data)
+        try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
+
+        try await node.start()
+        // No backup is tried first: what the node finds when it opens the disk has to be enough.
+        try await eventually("status calls the catalog outdated") {
+            try await node.run("status").text.contains("is an old copy")
+        }
+        for command in [["snapshots"], ["find", "news"]] {
+            let said = try await node.run(command).text
+            #expect(said.contains("newer snapshots may be missing"), "\(command): \(said)")
+        }
+        await node.stop()
+
+        let report = try await node.run("recover", "--words-file", site.words, "--json").object(RecoverReport.self)
+        let expected = Self.outdatedSets
+        #expect(report.settings?.kept == expected)
+        #expect(text(node.configuration) == configuration)
+        try await site.backUp()
+        #expect(try await gaps(.withheld, of: node) == expected)
+        try await node.must("sets", "edit", "papers", "--keep-monthly", "7")
+        #expect(try await gaps(.withheld, of: node) == [expected[1]])
+    }
+
+    @Test func anOldCopyOfANodeForgetsNothingByItsOutdatedPolicy() async throws {
+        let site = try await Site()
+        let (node, files) = (site.node, FileManager.default)
+        try await node.must("sets", "edit", "papers", "--keep-last", "1")
+        var ids: Set = [try await site.backUp()]
+        let (configuration, copy) = (text(node.configuration), site.folder.path + "/copy")
+        try files.copyItem(atPath: node.data, toPath: copy)
+        try await node.must("sets", "edit", "papers", "--keep-last", "9")
+        for _ in 0..<2 { ids.insert(try await site.backUp()) }
+        try files.removeItem(atPath: node.data)
+        try files.moveItem(atPath: copy, toPath: node.data)
+        try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
+        try await node.must("recover", "--words-file", site.words)
+
+        let said = try await node.run("backup", "papers").text
+        #expect(said.contains("the retention policy was not applied"), "\(said)")
+        #expect(try await site.snapshots().isStrictSuperset(of: ids))
+        try files.removeItem(atPath: node.data + "/recovered-settings.toml")
+        let last = try await site.backUp()
+        #expect(try await site.snapshots() == [last])
+    }
+
     @Test func aFixKeepsForgottenSnapshotsAndTheSchedule() async throws {
         let site = try await Site()
         let ids = [try await site.backUp(), try await site.backUp(), try await site.backUp()]

@@ -83,9 +83,13 @@ package struct SettingsMerge: Sendable {
         }
     }
 
+    package mutating func treatAllAsConflicts() { (conflicts, changes) = (conflicts + changes, []) }
+
     private mutating func add(_ change: Change, isSafe: Bool) {
         if isSafe { changes.append(change) } else { conflicts.append(change) }
     }
+
+    package static func id(ofSet name: String) -> String { "set \(name) 0" }
 
     package static func parts(of configuration: Configuration) -> [Part] {
         parts(of: PortableSettings(configuration), stores: configuration.stores)
@@ -100,7 +104,9 @@ package struct SettingsMerge: Sendable {
             parts.append(Part(id: id ?? "\(title) \(namesakes)", title: title, index: index, values))
         }
         for (index, set) in settings.backups.enumerated() {
-            add(Configuration(backup: set), ConfigurationKey.backupKeys, at: index, title: "set \(set.name)")
+            add(
+                Configuration(backup: set), ConfigurationKey.backupKeys, at: index, title: "set \(set.name)",
+                id: id(ofSet: set.name))
         }
         for (index, channel) in settings.notifies.enumerated() {
             add(

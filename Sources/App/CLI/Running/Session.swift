@@ -71,10 +71,11 @@ struct Session: Sendable {
 extension Session {
     /// The configuration of the node that is here.
     ///
+    /// - Parameter missing: the error for a machine that has no node.
     /// - Throws: `Failure` with `.notFound` when there is no configuration file.
-    func existingNode() throws -> LoadedConfiguration {
+    func existingNode(else missing: Failure? = nil) throws -> LoadedConfiguration {
         guard let file = try locate() else {
-            throw lostConfiguration(usualFile)
+            throw lostConfiguration(usualFile) ?? missing
                 ?? Failure(
                     .notFound, "no configuration file was found",
                     hint:
@@ -108,7 +109,11 @@ extension Session {
         overriding overrides: [ConfigurationOverride]
     ) throws -> (configuration: Configuration, file: String) {
         let file = try locate() ?? usualFile
-        return (try configuration(in: file, overrides), file)
+        let wanted = try configuration(in: file, overrides)
+        if overrides.contains(where: { $0.key == "node.data_dir" }), let own = try? loadIfThere(file, []) {
+            try QuloudNode.refuseSharing(file, of: own.configuration, with: wanted)
+        }
+        return (wanted, file)
     }
 
     /// The same for a new node, whose file is the named one or the usual one, whatever else lies around.

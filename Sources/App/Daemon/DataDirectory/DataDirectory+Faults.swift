@@ -18,7 +18,8 @@ extension DataDirectory {
 
     /// A new catalog in the place of a lost one would begin a second history.
     var missingCatalog: Failure? {
-        guard FileAccess.exists(catalogClosed.path), !hasCatalog, !isRecovering else { return nil }
+        let hadCatalog = FileAccess.exists(catalogMark) || FileAccess.exists(catalogClosed.path)
+        guard hadCatalog, !hasCatalog, !isRecovering else { return nil }
         return Failure(.notFound, "\(catalog) is missing", hint: "stop the node and run `quloud fix catalog`")
     }
 

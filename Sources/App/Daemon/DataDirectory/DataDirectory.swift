@@ -54,6 +54,8 @@ package struct DataDirectory: Sendable {
     var storeNote: String { path + "/store.id" }
     var indexClosed: ClosedMark { ClosedMark(path: path + "/index.closed") }
     var catalogClosed: ClosedMark { ClosedMark(path: path + "/catalog.closed") }
+    /// There since the owner first opened its catalog. Unlike `catalog.closed`, it outlasts a crash and `rm catalog*`.
+    var catalogMark: String { path + "/had-catalog" }
     /// What happened at this node.
     var events: String { path + "/events" }
     /// Copies of databases, each there while a backup reads it.

@@ -38,7 +38,9 @@ struct NodeFix {
     private static let indexFiles = [
         "index.sqlite", "index.sqlite-wal", "index.sqlite-shm", "store.id", "store.bucket",
     ]
-    private static let catalogFiles = ["catalog.sqlite", "catalog.sqlite-wal", "catalog.sqlite-shm", "catalog.closed"]
+    private static let catalogFiles = [
+        "catalog.sqlite", "catalog.sqlite-wal", "catalog.sqlite-shm", "catalog.closed", "had-catalog",
+    ]
 
     /// In the order of the steps.
     static func parts(of configuration: Configuration, named: Set<NodePart>) -> [NodePart] {

@@ -60,6 +60,13 @@ extension DataDirectory {
         do { return try inheritance.read()?.isOpen == true } catch { return true }
     }
 
+    /// Also if the record is damaged.
+    func isUndecided(set name: String, in configuration: Configuration) -> Bool {
+        do { return try inheritance.read()?.undecided(in: configuration)[SettingsMerge.id(ofSet: name)] != nil } catch {
+            return true
+        }
+    }
+
     /// Forgets what the owner has decided on, and the whole record once nothing is left of it.
     func closeInheritance(for configuration: Configuration) throws {
         guard let known = try inheritance.read() else { return }

@@ -24,6 +24,8 @@ struct LateSettings: Sendable {
     /// Somebody reads the report before the node starts. Otherwise new shell commands wait for the owner.
     var isAttended = false
     var isBrokerHost = false
+    /// Every change waits for the owner.
+    var appliesNothing = false
 
     /// After the first source, whose settings the configuration has by now.
     func begin() throws {
@@ -81,13 +83,15 @@ struct LateSettings: Sendable {
             }
             // An earlier source has left out the broker's name, if this machine was not its host then.
             let start = own.broker.publicHost.isEmpty ? older.withoutPublicHost : older
-            let merge = SettingsMerge(from: start, to: newer, own: own, copies: untouched)
+            var merge = SettingsMerge(from: start, to: newer, own: own, copies: untouched)
+            if appliesNothing { merge.treatAllAsConflicts() }
             func isRelevant(_ change: SettingsMerge.Change) -> Bool {
                 isBrokerHost || change.part.id != PortableSettings.publicHost
             }
             let conflicts = merge.conflicts.filter(isRelevant)
             withhold(conflicts.filter(\.isRemoval), "which it had removed")
             withhold(conflicts.filter { !$0.isRemoval }, "which differs here")
+            withhold(conflicts.filter { $0.own == nil && $0.part.section == "backup" }, LostSets.reason)
             changes = merge.changes.filter(isRelevant)
             if !isAttended {
                 withhold(changes.filter { !$0.commands.isEmpty }, "which runs a new shell command")

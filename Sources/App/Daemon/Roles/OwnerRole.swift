@@ -1,10 +1,12 @@
 import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
+import QuloudFiles
 import QuloudOwner
 import QuloudRuntime
 import QuloudSQLite
 import QuloudServices
+import QuloudSystem
 
 /// The owner role, wired to its adapters.
 struct OwnerRole: Sendable {
@@ -38,6 +40,10 @@ struct OwnerRole: Sendable {
             if RootSecret.isPseudonym(root), configuration.isRecognisable { throw PseudonymRefusal.exposing }
             let keys = try OwnerKeys(root: root)
             try await check(catalog, belongsTo: keys, directory)
+            if !FileAccess.exists(directory.catalogMark) {
+                // A full disk must not stop the owner. The next start tries again.
+                try? AtomicFile.write([], to: Array(directory.catalogMark.utf8), permissions: 0o600)
+            }
             // What the configuration asks for now is what everything is measured by.
             if !configuration.owner.readOnly { try await catalog.setQuorum(to: environment.replicas(configuration)) }
             let service = await makeService(keys, catalog)

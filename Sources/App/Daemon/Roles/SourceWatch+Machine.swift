@@ -19,6 +19,7 @@ extension SourceWatch {
         }
         readRole.set { RejoinRule.network(of: $0, for: environment.configuration.value) }
         restoreHold.set(RestoreHold(in: directory.state))
+        isUndecided.set { directory.isUndecided(set: $0, in: environment.configuration.value) }
         onNewerHistory.set { try RestoreHold(in: directory.state).extend(from: $0, to: $1) }
     }
 }

@@ -12,6 +12,10 @@ struct FormerCatalog: Sendable {
     let isPhraseReplaced: Bool
     /// A history under a later phrase may replace this catalog if it contains one of these heads. Empty if none may.
     let ancestors: Set<HeadMark>
+    /// Every head that it knows.
+    let history: Set<HeadMark>
+    /// The settings that it had saved last.
+    let settings: [UInt8]?
 
     /// Nil if there is none, or it cannot be read. A recovery moves such a one aside.
     init?(in directory: DataDirectory) async {
@@ -28,6 +32,8 @@ struct FormerCatalog: Sendable {
         let (record, head) = (try await catalog.recovery(), try await catalog.head())
         isUnfinished = record?.awaited.isEmpty == false && (try? hold.isUntouched(among: [])) == true
         givenUp = Set(record?.sources(.givenUp).map(\.id) ?? []).subtracting(try await catalog.acknowledgedHeads().keys)
+        history = Set(try await catalog.history() + [head?.mark].compactMap(\.self))
+        settings = try? await catalog.savedSettings()
         guard let head else {
             (isPhraseReplaced, ancestors) = (false, [])
             return

@@ -35,6 +35,33 @@ extension NodeSetup {
         return written.backups
     }
 
+    /// Names what the history has changed since this data directory was copied, until the owner has decided on it.
+    /// Nothing is applied: whoever else has the phrase could choose what a working machine reads and runs.
+    func withholdChanges(since former: FormerCatalog?, _ estate: Estate, _ report: inout RecoverReport) throws {
+        guard report.settings != nil, estate.isComplete, let head = estate.head else { return }
+        guard let former else {
+            // Nothing tells which side has changed a setting, but a set that is not backed up must be named.
+            var here = configuration
+            here.node.dataDirectory = directory.path
+            let lost = try LostSets(configuration: here).withhold(since: estate.settings ?? [], file: file)
+            report.settings?.kept += lost
+            return
+        }
+        guard !former.history.contains(head) else { return }
+        var late = lateSettings(estate, report)
+        late.appliesNothing = true
+        let settings = String(decoding: former.settings ?? [], as: UTF8.self)
+        var known = Inheritance(file: file, head: 0, awaited: 0, settings: settings, isOpen: false)
+        known.withheld = try directory.inheritance.read()?.undecided(in: configuration) ?? [:]
+        let taken = try late.take(after: known)
+        report.settings?.kept = taken?.kept ?? []
+        report.settings?.files = taken?.files
+        if let copy = taken?.copy { report.settings?.copy = copy }
+        var here = try ConfigurationEdit(file).before(late.paths)
+        here.node.dataDirectory = directory.path
+        try directory.closeInheritance(for: here)
+    }
+
     /// The last step of a recovery, once the configuration has all that names a file.
     func inheritFiles(_ found: FoundFiles, into report: inout RecoverReport) {
         let paths = ConfigurationPaths.current(environment: Environment.all())

@@ -21,6 +21,17 @@ extension NodeSetup {
         }
     }
 
+    /// A public name alone would start the broker on a random port, where no member looks. The stores know the old one.
+    var awaitsFormerPort: Bool {
+        let hasStores = !sources.isEmpty || !configuration.stores.isEmpty
+        return configuration.runsSharedBroker && !isListenChosen && hasStores && !directory.state.members.exists
+    }
+
+    private var isListenChosen: Bool {
+        overriding.contains { $0.key == "broker.listen" }
+            || configuration.broker.listen != Configuration().broker.listen
+    }
+
     /// A former host starts its broker, and recovers again with the members that reconnect. Every other role needs a
     /// step by the operator, which the report names.
     /// - Returns: the settings that make this machine the host.
@@ -29,7 +40,7 @@ extension NodeSetup {
         logger: Logger, emit: @escaping Emit
     ) async throws -> [ConfigurationOverride] {
         guard !configuration.owner.readOnly else { return [] }
-        guard configuration.fabric.broker == .embedded, !configuration.runsSharedBroker else {
+        guard configuration.fabric.broker == .embedded, !configuration.runsSharedBroker || awaitsFormerPort else {
             report.note(estate.network.role.flatMap { RejoinRule.network(of: $0, for: configuration) })
             return []
         }
@@ -89,10 +100,7 @@ extension NodeSetup {
     private func obstacle(toHostingAt address: String) -> String? {
         // Its broker is off, or the members could not find it here.
         guard rescuers.isEmpty else { return "it was recovered directly from a holder" }
-        let isChosen = overriding.contains { $0.key == "broker.listen" }
-        guard !isChosen, configuration.broker.listen == Configuration().broker.listen else {
-            return "its broker is set to listen on \(configuration.broker.listen)"
-        }
+        guard !isListenChosen else { return "its broker is set to listen on \(configuration.broker.listen)" }
         guard let listen = HostAndPort(address, allowingPortZero: false) else { return "\(address) is not an address" }
         return RejoinRule.objection(toHostingAt: listen, beside: otherNode)
             ?? ListeningPort.obstacle(to: listen.port, on: listen.host)

@@ -203,6 +203,7 @@ extension NodeSetup {
                 paths: .current(environment: Environment.all()), isBrokerHost: configuration.runsSharedBroker,
                 becomesHost: becomesHost)
             (report.settings, sets) = try back.run(settings, merges: isNewMachine)
+            if !isNewMachine { try withholdChanges(since: start.former, estate, &report) }
         } else if !estate.isComplete {
             let text =
                 "not recovered; they may be in a part of the custody log that no holder returned, so run "

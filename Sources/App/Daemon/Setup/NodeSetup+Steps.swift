@@ -34,8 +34,9 @@ extension NodeSetup {
         if isPseudonym { try checkPseudonym(true) }
         let founding = try oldWords.map { try TypedWords.root($0) }
         let start = try await begin(root, mayContinue: !request.withForgotten && !isMending, logger: logger)
-        let lacking = Lacking(configuration)
         var setup = self
+        if awaitsFormerPort { setup.configuration.broker.publicHost = "" }
+        let lacking = Lacking(setup.configuration)
         setup.forgotten = await forgotten(in: start.aside)
         var request = request
         request.givenUp = start.givenUp.map(\.description)
@@ -66,7 +67,7 @@ extension NodeSetup {
             removeKeys()
             unlink(directory.setupMark)
         }
-        return try await RecoveryStart(in: directory, root: root, mayContinue: mayContinue)
+        return try await RecoveryStart(in: directory, file: file, root: root, mayContinue: mayContinue)
     }
 
     /// - Parameter founding: the root under which the lost machine started its network, if that was another.

@@ -115,8 +115,8 @@ struct NodeSetup: Sendable {
         if configuration.owner.enabled, !isForRecovery {
             let root = RootSecret.random(isPseudonym: makesPseudonym || configuration.strangers.isPseudonymous)
             words = try RecoveryWords.encode(root)
-            // Left by a recovery that failed here, it would say that a catalog is missing.
-            unlink(directory.catalogClosed.path)
+            // Left by a recovery that failed here, they would say that a catalog is missing.
+            for mark in [directory.catalogClosed.path, directory.catalogMark] { unlink(mark) }
             try SecretFile.owner.write(root, to: directory.ownerKey)
             try SecretFile.fabric.write(OwnerKeys.fabricSecret(root: root), to: directory.fabricKey)
         }

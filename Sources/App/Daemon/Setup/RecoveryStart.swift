@@ -12,24 +12,26 @@ struct RecoveryStart: Sendable {
         /// such as the other disk of a rotation, may be out of reach by now.
         case continued
         /// The same owner is here, with an old catalog.
-        case repeated(OwnerAside, givenUp: Set<NodeID>)
+        case repeated(OwnerAside, FormerCatalog?)
         /// The owner that is here may be the same one, under an earlier phrase.
         case succeeding(OwnerAside, ancestors: Set<HeadMark>)
     }
 
     private let directory: DataDirectory
+    private let file: String
     private let kind: Kind
 
     /// Puts the key in place. The caller has the directory's lock.
+    /// - Parameter file: the configuration file.
     /// - Parameter mayContinue: false if the catalog must be made anew.
-    init(in directory: DataDirectory, root: SecretBytes, mayContinue: Bool) async throws {
-        self.directory = directory
+    init(in directory: DataDirectory, file: String, root: SecretBytes, mayContinue: Bool) async throws {
+        (self.directory, self.file) = (directory, file)
         if directory.isRecovering {
             let interrupted = try OwnerAside(interruptedIn: directory)
             try interrupted?.moveAway()
             try Self.undo(in: directory, puttingBack: interrupted)
         }
-        kind = try await Self.kind(in: directory, root: root, mayContinue: mayContinue)
+        kind = try await Self.kind(in: directory, file: file, root: root, mayContinue: mayContinue)
         guard !isContinued else { return }
         // Whatever happens from here on can be repeated: until the mark is gone, nobody takes what is here for an owner.
         try AtomicFile.write(aside?.name ?? [], to: Array(directory.recoveryMark.utf8), permissions: 0o600)
@@ -37,22 +39,24 @@ struct RecoveryStart: Sendable {
         try SecretFile.owner.write(root, to: directory.ownerKey)
     }
 
-    private static func kind(in directory: DataDirectory, root: SecretBytes, mayContinue: Bool) async throws -> Kind {
+    private static func kind(in directory: DataDirectory, file: String, root: SecretBytes, mayContinue: Bool)
+        async throws -> Kind
+    {
         guard directory.hasOwner || directory.hasCatalog else { return .empty }
         guard directory.hasOwner else {
             throw Failure(
                 .failed, "\(directory.path) contains a catalog, but not its owner key",
-                hint: "run `quloud fix`, or recover into another --data-dir")
+                hint: "run `quloud fix`, or recover with a new --config and --data-dir")
         }
         let isSamePhrase = try OwnerKeyFile(path: directory.ownerKey).headKey() == OwnerKeys(root: root).headKey
         let former = await FormerCatalog(in: directory)
         let aside = OwnerAside(directory, at: SystemTime().now)
         guard isSamePhrase else {
-            guard let ancestors = former?.ancestors, !ancestors.isEmpty else { throw otherOwner(in: directory) }
+            guard let ancestors = former?.ancestors, !ancestors.isEmpty else { throw otherOwner(in: directory, file) }
             return .succeeding(aside, ancestors: ancestors)
         }
         if mayContinue, former?.isUnfinished == true { return .continued }
-        return .repeated(aside, givenUp: former?.givenUp ?? [])
+        return .repeated(aside, former)
     }
 
     var isEmpty: Bool { if case .empty = kind { true } else { false } }
@@ -62,7 +66,10 @@ struct RecoveryStart: Sendable {
     var isNewMachine: Bool { if case .repeated = kind { false } else { true } }
 
     /// The sources that stay given up. What the owner decided under a replaced phrase does not count.
-    var givenUp: Set<NodeID> { if case .repeated(_, let givenUp) = kind { givenUp } else { [] } }
+    var givenUp: Set<NodeID> { former?.givenUp ?? [] }
+
+    /// The catalog that the same owner had here, if it could be read.
+    var former: FormerCatalog? { if case .repeated(_, let former) = kind { former } else { nil } }
 
     /// The owner that was here.
     var aside: OwnerAside? {
@@ -76,7 +83,7 @@ struct RecoveryStart: Sendable {
     func requireSuccession(by history: Set<HeadMark>, to newest: HeadMark?) throws(Failure) {
         guard case .succeeding(_, let ancestors) = kind else { return }
         let isLater = newest.map { !ancestors.contains($0) } ?? false
-        guard isLater, !history.isDisjoint(with: ancestors) else { throw Self.otherOwner(in: directory) }
+        guard isLater, !history.isDisjoint(with: ancestors) else { throw Self.otherOwner(in: directory, file) }
     }
 
     func complete() throws {
@@ -94,9 +101,11 @@ struct RecoveryStart: Sendable {
         _ = try AtomicFile.remove(Array(directory.recoveryMark.utf8))
     }
 
-    private static func otherOwner(in directory: DataDirectory) -> Failure {
+    private static func otherOwner(in directory: DataDirectory, _ file: String) -> Failure {
         Failure(
             .failed, "\(directory.path) already contains an owner with a different recovery phrase",
-            hint: "this phrase does not lead to all of that owner's backups; recover into another --data-dir")
+            hint: "to recover in its place, as after setting up a new machine by mistake, rename \(directory.path) and "
+                + "\(file), and run the command again; keep both, because this phrase does not open that owner's "
+                + "backups. To run a second node beside it, recover with a new --config and --data-dir")
     }
 }

@@ -191,7 +191,7 @@ extension Finding.Name {
         case .grantFull: ("store", "A member has used up its quota on this node.")
         case .leasesEnding: ("store", "A member's leases on this node expire soon, or have expired.")
         case .settingsUnsaved: ("recovery", "A recovery would not bring back the current settings.")
-        case .settingsWithheld: ("recovery", "A recovery has found newer settings, and has not applied all of them.")
+        case .settingsWithheld: ("recovery", "The configuration lacks settings that a recovery found.")
         case .configurationChanged: ("node", "The configuration file has been edited, but not reloaded.")
         case .logsStuck:
             ("logs", "Events are not reaching the holders, or the custody log has not been fully recovered.")

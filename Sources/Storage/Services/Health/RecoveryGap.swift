@@ -9,7 +9,7 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
         case brokerKey
         /// The schedule of a set waits until its files are restored.
         case awaitingRestore
-        /// A later source of a recovery has a newer setting, which was not applied.
+        /// A recovery has found a newer setting and not applied it.
         case withheld
         /// It could not be checked.
         case unknown

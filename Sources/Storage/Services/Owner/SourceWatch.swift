@@ -19,6 +19,9 @@ package final class SourceWatch: Sendable {
     package let onNewerHistory = Latest<@Sendable ([Snapshot], [Snapshot]) throws -> Void>({ _, _ in })
     /// Knows which sets have such snapshots, and have not been restored since.
     package let restoreHold = Latest<RestoreHold?>(nil)
+    /// Whether a recovery has found other settings for the set of this name, and the owner has yet to choose. Its policy
+    /// may be outdated, and must not forget anything by itself. It blocks.
+    package let isUndecided = Latest<@Sendable (String) -> Bool>({ _ in false })
     /// Why the history of a source that has answered could not be taken.
     let problems = Latest<[NodeID: String]>([:])
     /// The last count of unchecked chunks, and the catalog's totals at that time.
