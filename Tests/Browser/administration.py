@@ -206,9 +206,17 @@ def work_is_paused_and_cancelled(browser, household):
     browser.press("Backups")
     browser.press("slow")
     browser.press("Back up slow now")
+    browser.sees("Pause.*Cancel")
+    browser.press("Back up slow now")
+    browser.sees("A backup of slow is already running.*Activity.*Cancel.*Close")
+    check("Failed" not in browser.text(), "a second start shows the running backup, and is no failure")
+    browser.press("Close")
     browser.press("Pause")
     browser.sees("Resume")
     check("paused" in operations(), "a backup is paused in the browser")
+    browser.press("Back up slow now")
+    browser.sees("A backup of slow is paused.*Resume.*Close")
+    browser.press("Close")
     household.ada("config", "set", "holder.trash", "8d")
     browser.press("Resume")
     browser.sees_no("Resume")
@@ -292,7 +300,11 @@ def nothing_reaches_a_shell(client, household, file):
 
 def below_a_path(browser, port):
     own = browser.ask("location.origin")
-    with proxy.reverse_proxy(port) as outer:
+    refused = []
+    with proxy.reverse_proxy(port, "ada:gate", refused) as outer:
+        # The browser remembers this login, as if it had been typed.
+        browser.open(f"http://ada:gate@localhost:{outer}{proxy.PATH}page.css")
+        refused.clear()
         browser.open(f"http://localhost:{outer}{proxy.PATH}#/restore")
         browser.type("Password", PASSWORD)
         browser.press("Sign in")
@@ -301,4 +313,6 @@ def below_a_path(browser, port):
         browser.sees("1 match in")
         browser.press("Select all")
         check(browser.download("Download") == b"Dear Jonas,\n", "behind a proxy, below a path, one signs in and downloads")
+        browser.ask("fetch('api/v1/snapshots').then(answer => answer.status)")
+        check(not refused, f"the proxy's own password is asked for only once {refused or ''}")
         browser.open(own)

@@ -22,9 +22,9 @@ class Browser:
 
     def __init__(self, *flags, inside=()):
         """inside: a command that runs the browser, for instance in another network namespace."""
-        program = shutil.which("chromium") or shutil.which("chromium-browser")
+        program = shutil.which("chromium-headless-shell")
         if not program:
-            raise Failed("chromium is missing: apt-get install chromium")
+            raise Failed("Chromium is missing: apt-get install chromium-headless-shell")
         self.profile = tempfile.mkdtemp(prefix="quloud-browser-")
         (their_in, self.out), (self.into, their_out) = os.pipe(), os.pipe()
 
@@ -34,8 +34,10 @@ class Browser:
             for number, end in enumerate(ends, 3):
                 os.dup2(end, number, inheritable=True)
         self.process = subprocess.Popen(
-            [*inside, program, "--no-proxy-server", "--headless=new", "--remote-debugging-pipe", "--no-sandbox", "--disable-gpu", "--no-first-run",
+            [*inside, program, "--no-proxy-server", "--remote-debugging-pipe", "--no-sandbox", "--disable-gpu", "--no-first-run",
              "--disable-dev-shm-usage", "--disable-background-networking", "--hide-scrollbars",
+             # Without a GPU, drawing a spinner costs more than the node does.
+             "--force-prefers-reduced-motion", "--fake-vsync-rate=20",
              f"--user-data-dir={self.profile}", f"--disk-cache-dir={self.profile}/cache", *flags, "about:blank"],
             stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, preexec_fn=pipes,
             close_fds=False, env=os.environ | {"HOME": self.profile})
@@ -52,14 +54,14 @@ class Browser:
         return self
 
     def __exit__(self, *_):
-        self.process.terminate()
+        # The browser ends when its pipe is closed. A signal would only reach Debian's wrapper script.
+        os.close(self.out)
+        os.close(self.into)
         try:
-            self.process.wait(5)
+            self.process.wait(30)
         except subprocess.TimeoutExpired:
             self.process.kill()
             self.process.wait()
-        os.close(self.into)
-        os.close(self.out)
         shutil.rmtree(self.profile, ignore_errors=True)
 
     def send(self, method, **parameters):

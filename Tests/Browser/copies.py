@@ -135,6 +135,26 @@ def renamed_and_suspended(owner):
     check(True, "a set is renamed with its runs, suspended and resumed")
 
 
+def a_new_set_takes_over_nothing_by_accident(owner, household):
+    household.ada("sets", "remove", "photos")
+    owner.visit("backups")
+    owner.press("Add a set")
+    owner.press("Add a folder")
+    owner.type("Folder", str(household.folder / "home/Pictures"))
+    owner.press("Choose")
+    owner.sees("home/Pictures")
+    owner.type("Name", "photos")
+    # A policy for existing snapshots would need the password.
+    owner.ask("document.querySelectorAll('input[name^=\"keep.\"]').forEach(one => { one.value = '' })")
+    owner.press("Save")
+    owner.sees("earlier set named photos has left snapshots")
+    owner.press("Everywhere")
+    owner.press("Everywhere")
+    owner.press("Save")
+    owner.sees("A set is a group of folders")
+    check("photos" in household.ada("sets"), "a removed set's snapshots go everywhere only by choice")
+
+
 def play(household):
     household.build(friends=[])
     with Owner() as owner:
@@ -143,6 +163,7 @@ def play(household):
         a_friend_for_one_set(owner, household)
         runs_can_be_opened(owner, household)
         renamed_and_suspended(owner)
+        a_new_set_takes_over_nothing_by_accident(owner, household)
 
 
 if __name__ == "__main__":

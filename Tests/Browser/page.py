@@ -81,6 +81,7 @@ def play(household):
         names_that_lead_here(browser, port)
         friends_are_let_in(browser, address, code)
         files_come_back(browser, household)
+        foreign_cookies_do_not_matter(browser, address)
         two_nodes_do_not_mind(browser, household)
         administration.play(browser, household, Client(port))
         shares_and_rooms.play(browser, household)
@@ -173,6 +174,7 @@ def files_come_back(browser, household):
     browser.sees("12.B.*440.B")
     check(browser.download("Download", number=1) == b"Dear Mira,\n" * 40, "an earlier version of a file is downloaded")
     browser.press("Close")
+    waits_are_shown(browser)
     browser.type("Search all snapshots", "LOFOTEN-003")
     browser.press("Search")
     browser.sees("1 match in")
@@ -187,6 +189,41 @@ def files_come_back(browser, household):
     found = list(target.rglob("lofoten-003.jpg"))
     source = household.folder / "home/Pictures/2026 Lofoten/lofoten-003.jpg"
     check(len(found) == 1 and found[0].read_bytes() == source.read_bytes(), "a file was searched and restored, byte by byte")
+
+
+def waits_are_shown(browser):
+    """The browser holds requests back, as a node does that waits for a dead store. House and letter.txt are selected."""
+    def hold(route):
+        browser.send("Fetch.enable", patterns=[{"urlPattern": f"*/api/v1/{route}"}])
+
+    browser.press("Select House")
+    hold("download")
+    browser.press("Download")
+    browser.sees("Preparing the download of letter.txt")
+    browser.press("Cancel")
+    browser.sees_no("Preparing the download")
+    browser.until("!document.querySelector('button[aria-busy], dialog[open]')", "the button is free again, without an error")
+    browser.send("Fetch.disable")
+    check(browser.download("Download") == b"Dear Jonas,\n", "a slow download says so, and can be cancelled and begun again")
+    hold("settings")
+    browser.press("Restore…")
+    browser.until("[...document.querySelectorAll('button[aria-busy]')].some(one => getComputedStyle(one, '::after').content !== 'none')",
+                  "a button that waits has a spinner")
+    browser.send("Fetch.disable")
+    browser.sees("Where to")
+    browser.press("Cancel")
+
+
+def foreign_cookies_do_not_matter(browser, address):
+    """A browser sends the cookies of a host to all of its ports."""
+    for number in range(50):
+        browser.send("Network.setCookie", name=f"other{number}", value="x" * 4000, url="http://127.0.0.1:8080/")
+    browser.open(address)
+    check(browser.ask("document.cookie.length") > 200_000, "the browser has 200 KB of other programs' cookies")
+    browser.sees("Sign out")
+    browser.waits()
+    check(True, "the web UI loads in spite of them")
+    browser.send("Network.clearBrowserCookies")
 
 
 def two_nodes_do_not_mind(browser, household):
@@ -281,11 +318,16 @@ def a_zip_has_every_file_whole(owner, household):
     (folder / "b").hardlink_to(folder / "a")
     os.mkfifo(folder / "pipe")
     household.ada("backup", str(folder))
+    _, answer = owner.ask("POST", "/api/v1/download", {"snapshot": "latest", "path": str(folder / "sparse")})
+    with contextlib.closing(http.client.HTTPConnection("127.0.0.1", owner.port, timeout=20)) as line:
+        line.request("GET", json.loads(answer)["address"])
+        check(line.getresponse().read(1) == b"x", "a download begins, and the client hangs up")
     _, answer = owner.ask("POST", "/api/v1/download", {"snapshot": "latest", "path": str(folder), "format": "zip"})
     with zipfile.ZipFile(io.BytesIO(owner.ask("GET", json.loads(answer)["address"])[1])) as archive:
         check(all(archive.read(f"zipped/{name}") == content for name, content in (expected | {"b": expected["a"]}).items())
               and b"zipped/pipe" in archive.read("quloud-left-out.txt"),
               "a zip has hard links, holes and names that are not UTF-8, and names what it lacks")
+    check("Download" not in [job["title"] for job in owner.get("/api/v1/jobs")], "hanging up is not listed as a failed download")
 
 
 def requests_are_checked(stranger, owner):
@@ -319,7 +361,7 @@ def odd_requests_harm_nobody(stranger):
           "a large body is refused before it comes")
     endless = b"POST /api/v1/session HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n" + b"8000\r\n" + b"a" * 0x8000 + b"\r\n"
     stranger.raw(endless + 9 * (b"8000\r\n" + b"a" * 0x8000 + b"\r\n"))
-    stranger.raw(b"GET / HTTP/1.1\r\nHost: localhost\r\nLong: " + b"a" * 200_000)
+    stranger.raw(b"GET / HTTP/1.1\r\nHost: localhost\r\nLong: " + b"a" * 600_000)
     stranger.raw(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03" + bytes(range(256)))
     check(stranger.ask("GET", "/")[0] == 200, "what is too long or no request at all ends alone")
 

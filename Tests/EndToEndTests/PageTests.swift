@@ -1,13 +1,16 @@
 import Foundation
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite struct PageTests {
     /// With Chromium, and with whatever others try: Tests/Browser/page.py.
     @Test(.timeLimit(.minutes(40))) func thePageInABrowser() async throws { try await play("page.py") }
 
-    @Test(.timeLimit(.minutes(40))) func setsByDestinationsInABrowser() async throws { try await play("copies.py") }
+    @Test(.longForm, .timeLimit(.minutes(40))) func setsByDestinationsInABrowser() async throws {
+        try await play("copies.py")
+    }
 
     private func play(_ name: String) async throws {
         let script = Checkout.path("Tests/Browser/\(name)")

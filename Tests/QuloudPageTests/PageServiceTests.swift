@@ -144,6 +144,13 @@ private struct StartingNode: OperationRunner {
         #expect(await ask(.get, target, key: key).text.contains("192.168.77."))
     }
 
+    /// The web UI shows commands as code only in hints.
+    @Test func hiddenReasonsHaveNoMarkup() async {
+        let text = await ask(.get, "/api/v1/overview").text
+        #expect(text.contains("sign in"))
+        #expect(!text.contains("`quloud page`"))
+    }
+
     @Test func databasesAndLogsAreThere() async throws {
         let key = try #require(access.session(for: access.newCode()))
         let page = await ask(.get, "/api/v1/overview", key: key).text

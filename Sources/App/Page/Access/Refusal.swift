@@ -11,7 +11,9 @@ enum Refusal: Error, Equatable {
     var response: HTTPResponse {
         switch self {
         case .noPassword:
-            Self.response(403, "no_password", "no password is set", "open a link from `quloud page`, and set one")
+            Self.response(
+                403, "no_password", "this needs the web UI's password, and none is set",
+                "set one under Settings, after signing in with a link from `quloud page`")
         case .passwordNeeded:
             Self.response(403, "password_needed", "this needs the password", "send it in the field \"password\"")
         case .wrongPassword:

@@ -43,31 +43,36 @@ export function pause(milliseconds) {
 
 /**
  * One attempt: a POST if there is a body.
- * @type {<Result>(route: string, body?: object) => Promise<Result>}
+ * @type {<Result>(route: string, body?: object, signal?: AbortSignal) => Promise<Result>}
  */
-export async function request(route, body) {
+export async function request(route, body, signal) {
   const key = localStorage.getItem(STORED);
-  const headers = { ...(key && { Authorization: `Bearer ${key}` }), ...(body && { "Content-Type": "application/json" }) };
+  // Not in Authorization, where it would replace the browser's login at a reverse proxy.
+  const headers = { ...(key && { "Quloud-Key": key }), ...(body && { "Content-Type": "application/json" }) };
   let answer, content;
   try {
-    answer = await fetch(`api/v1/${route}`, { method: body ? "POST" : "GET", headers, body: body && JSON.stringify(body) });
+    answer = await fetch(`api/v1/${route}`, { method: body ? "POST" : "GET", headers, body: body && JSON.stringify(body), signal });
     content = answer.ok ? await answer.json() : await answer.json().catch(() => ({}));
   } catch {
+    signal?.throwIfAborted();
     throw new ApiError({ message: "the node is not responding", hint: "check that it is running" }, 0);
   }
   if (answer.ok) return content;
-  if (answer.status === 401 && route !== "session") dispatchEvent(new Event("signedout"));
-  throw new ApiError(content.error ?? { message: `HTTP status ${answer.status}`, hint: "" }, answer.status);
+  // Behind a proxy with a password, the node sends its 401 as a 403.
+  const status = Number(answer.headers.get("Quloud-Status") ?? answer.status);
+  // The event asks for "access", which only a proxy refuses.
+  if (status === 401 && route !== "session" && route !== "access") dispatchEvent(new Event("signedout"));
+  throw new ApiError(content.error ?? { message: `HTTP status ${status}`, hint: "" }, status);
 }
 
 /**
  * Waits out a reload. An action is only sent again if the node says that it has not begun it.
- * @type {<Result>(route: string, body?: object) => Promise<Result>}
+ * @type {<Result>(route: string, body?: object, signal?: AbortSignal) => Promise<Result>}
  */
-async function patiently(route, body) {
+async function patiently(route, body, signal) {
   for (let attempt = 0; ; attempt++) {
     try {
-      return await request(route, body);
+      return await request(route, body, signal);
     } catch (error) {
       const mayRepeat = error instanceof ApiError && (error.isStarting || (!body && error.isSilence));
       if (!mayRepeat || attempt >= 120) throw error;
@@ -81,7 +86,7 @@ export function get(route, query) {
   return patiently(query ? `${route}?${new URLSearchParams(query)}` : route);
 }
 
-/** @type {<Result>(route: string, body?: object) => Promise<Result>} */
-export function post(route, body = {}) {
-  return patiently(route, body);
+/** @type {<Result>(route: string, body?: object, signal?: AbortSignal) => Promise<Result>} */
+export function post(route, body = {}, signal = undefined) {
+  return patiently(route, body, signal);
 }

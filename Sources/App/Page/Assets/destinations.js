@@ -20,8 +20,9 @@ function amounts({ name, newBytes, historyBytes, freeBytes, fits, seconds }, isC
 }
 
 /**
- * `chosen` returns the set's `to`, which is empty for everywhere. `forecast` asks again only if the change differs.
- * @type {(to: string[]) => { element: HTMLElement, chosen: () => string[], hasMembers: () => boolean, forecast: (change: object | null) => Promise<void> }}
+ * `chosen` returns the set's `to`, which is empty for everywhere, and `isTouched` whether the user has clicked any.
+ * `forecast` asks again only if the change differs.
+ * @type {(to: string[]) => { element: HTMLElement, chosen: () => string[], isTouched: () => boolean, hasMembers: () => boolean, forecast: (change: object | null) => Promise<void> }}
  */
 export function destinationFields(to) {
   const stores = (overview.status.owner?.stores ?? []).filter((store) => !store.isReadOnly).map((store) => store.name);
@@ -34,7 +35,9 @@ export function destinationFields(to) {
   const all = /** @type {HTMLInputElement} */ (everywhere.firstChild);
   const summary = h("div", { role: "status" });
   const element = h("div.stack", {}, everywhere, h("ul.list.places", {}, places.map((place) => place.item)), summary);
+  let isTouched = false;
   element.addEventListener("change", ({ target }) => {
+    isTouched = true;
     if (target !== all) all.checked = false;
     else if (all.checked) for (const { box } of places) box.checked = true;
   });
@@ -65,5 +68,5 @@ export function destinationFields(to) {
       if (mine === asked) fill(summary, problemBox(problemOf(error)));
     }
   };
-  return { element, chosen, hasMembers: () => ticked().includes(MEMBERS), forecast };
+  return { element, chosen, isTouched: () => isTouched, hasMembers: () => ticked().includes(MEMBERS), forecast };
 }

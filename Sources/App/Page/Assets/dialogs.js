@@ -6,6 +6,9 @@ import { loadOverview } from "./state.js";
 
 /** @typedef {import("./forms.js").Answers} Answers */
 
+/** Milliseconds after which a wait is shown. A shorter one would only flicker. */
+const SLOW = 700;
+
 export const toasts = h("div.toasts", { role: "status", "aria-live": "polite" });
 
 /** @type {(text: string) => void} */
@@ -48,6 +51,29 @@ export function ask(title, fields, label, submit, dismissal = "Cancel") {
 }
 
 /**
+ * Waits for work that changes nothing. If it is slow, a dialog says so; closing that aborts it and throws `Cancelled`.
+ * @type {<Result>(title: string, text: string, work: (signal: AbortSignal) => Promise<Result>) => Promise<Result>}
+ */
+export async function waitFor(title, text, work) {
+  const control = new AbortController();
+  /** @type {(() => void) | undefined} */
+  let dismiss;
+  const timer = setTimeout(async () => {
+    await modal(title, (close) => {
+      dismiss = close;
+      return h("div.stack", {}, h("progress", { "aria-label": title }), h("p", {}, text), row(h("button", { onclick: close }, "Cancel")));
+    });
+    control.abort(new Cancelled());
+  }, SLOW);
+  try {
+    return await work(control.signal);
+  } finally {
+    clearTimeout(timer);
+    dismiss?.();
+  }
+}
+
+/**
  * A button whose work may take a while, or fail.
  * @type {(label: Child, work: () => unknown, props?: Props) => HTMLElement}
  */
@@ -56,11 +82,14 @@ export function button(label, work, props = {}) {
   element.addEventListener("click", async () => {
     if (element.ariaBusy) return;
     element.ariaBusy = "true";
+    const timer = setTimeout(() => element.classList.add("slow"), SLOW);
     try {
       await work();
     } catch (error) {
       if (!(error instanceof Cancelled)) show("That did not work", problemBox(problemOf(error)));
     }
+    clearTimeout(timer);
+    element.classList.remove("slow");
     element.ariaBusy = null;
   });
   return element;

@@ -2,7 +2,7 @@
 import { get } from "./api.js";
 import { act, ask, button, show, toast } from "./dialogs.js";
 import { diskChooser, diskText, folderField, freeName } from "./disk-chooser.js";
-import { h, notice, prose, quiet } from "./dom.js";
+import { advice, h, notice, prose, quiet } from "./dom.js";
 import { answersOf, choice, input, onlyIf } from "./forms.js";
 import { loadOverview, overview, redraw } from "./state.js";
 
@@ -91,8 +91,8 @@ export function addStoreButtons() {
 function explainRemotes() {
   return show("SFTP, WebDAV and cloud drives", [
     h("p", {}, "Anything that rclone reaches can be a store. Adding one needs a terminal on this machine."),
-    h("p", {}, prose("Install rclone, and set the server up with `rclone config`.")),
-    h("p", {}, prose("Then run `sudo quloud stores add NAME rclone:REMOTE:PATH`, and the store appears here.")),
+    h("p", {}, advice("Install rclone, and set the server up with `rclone config`.")),
+    h("p", {}, advice("Then run `sudo quloud stores add NAME rclone:REMOTE:PATH`, and the store appears here.")),
   ]);
 }
 

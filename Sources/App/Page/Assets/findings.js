@@ -1,11 +1,12 @@
 // Each finding with the buttons that deal with it.
-import { act, ask, button, showOutcome, start, toast } from "./dialogs.js";
-import { address, advice, h, prose, row } from "./dom.js";
+import { workCard } from "./activity.js";
+import { act, ask, button, show, showOutcome, start, toast } from "./dialogs.js";
+import { address, advice, h, prose, quiet, row } from "./dom.js";
 import { hasNetwork } from "./features.js";
 import { icon } from "./icons.js";
 import { restoreEverythingButton, restoreSelections } from "./restoring.js";
 import { applied } from "./saving.js";
-import { access, loadOverview, overview } from "./state.js";
+import { access, live, loadOverview, overview } from "./state.js";
 
 /** @typedef {(about: string, finding: Finding) => Child} Remedy */
 
@@ -14,9 +15,23 @@ const link = (label, view, key) => (about) => h("a.button", { href: address(view
 /** @type {(label: string, route: string, said: string) => () => Child} */
 const work = (label, route, said) => () => button(label, () => start(route, {}, said));
 
+/**
+ * The node accepts a second backup of a set as a job that fails at once, so the first is shown instead, with its controls.
+ * @type {(set: string) => Promise<void>}
+ */
+async function startBackup(set) {
+  const isBackup = (/** @type {string} */ title) => [`Backup of ${set}`, `Backing up ${set}`].includes(title);
+  const unfinished = () => overview.work.find((work) => isBackup(work.title));
+  // Its schedule or another browser may have started one since the page was drawn.
+  await loadOverview();
+  const other = unfinished();
+  if (!other) return start("backup", { set }, `the backup of ${set} has started`);
+  show(`A backup of ${set} is ${other.operation?.isPaused ? "paused" : "already running"}`, live(() => (unfinished() ? workCard(isBackup) : quiet("It has ended."))));
+}
+
 /** @type {(set: string) => HTMLElement} */
 export function backUpButton(set) {
-  return button("Back up now", () => start("backup", { set }, `the backup of ${set} has started`), { "aria-label": `Back up ${set} now` });
+  return button("Back up now", () => startBackup(set), { "aria-label": `Back up ${set} now` });
 }
 
 /** @type {(request: string) => HTMLElement} */

@@ -1,6 +1,6 @@
 // What can be done with files that were selected in a snapshot.
 import { pause, post } from "./api.js";
-import { act, ask, copyable, show } from "./dialogs.js";
+import { act, ask, copyable, show, waitFor } from "./dialogs.js";
 import { h, notice, prose, quiet } from "./dom.js";
 import { askFor } from "./features.js";
 import { count, entryName } from "./format.js";
@@ -29,7 +29,9 @@ export async function download(items) {
   const format = isFile ? undefined : await ask(`Download ${nameOf(items)}`, choice("Archive", "format", formats), "Download", (answers) => answers.text("format"));
   for (const selection of bySnapshot(items)) {
     /** @type {{ address: string, warnings: string[] }} */
-    const { address, warnings } = await post("download", { ...selection, format });
+    const { address, warnings } = await waitFor(`Preparing the download of ${nameOf(items)}`,
+      "The node is reading the backup. That can take minutes if a store or a member is slow or does not respond.",
+      (signal) => post("download", { ...selection, format }, signal));
     if (warnings.length) await ask("This snapshot has faults", warnings.map((warning) => notice("attention", prose(warning))), "Download anyway", () => true);
     h("a", { href: `.${address}`, download: "" }).click();
     await pause(200);

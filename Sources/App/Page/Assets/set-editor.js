@@ -185,6 +185,8 @@ export async function setEditor(query) {
   ], "Save", async (answers) => {
     if (!paths.length && !dumps.length) throw new Error("add at least one folder or database");
     const values = differences({ ...valuesOf(answers, paths), dumps, to: destinations.chosen() }, set ? old : DEFAULTS);
+    // A new set takes over a removed one's snapshots only if its destinations were chosen, if only as everywhere.
+    if (!set && destinations.isTouched()) values.to = destinations.chosen();
     if (set && answers.text("name") !== set.name) values.name = [answers.text("name")];
     await save(set ? "sets/edit" : "sets/add", { name: name ?? answers.text("name"), values }, settings);
     location.hash = address("backups");

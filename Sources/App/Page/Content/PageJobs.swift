@@ -77,7 +77,8 @@ package final class PageJobs: Sendable {
         } catch {
             let failure = Failure(explaining: error)
             guard failure != .cancelled else {
-                return Outcome(at: TimeText.current.now, text: "cancelled", problem: .interrupted)
+                return Outcome(
+                    at: TimeText.current.now, text: "cancelled", hint: failure.hint ?? "", problem: .interrupted)
             }
             return Outcome(at: TimeText.current.now, text: failure.message, hint: failure.hint ?? "", problem: .failed)
         }

@@ -22,7 +22,8 @@ extension OverviewReport {
 }
 
 extension StatusReport {
-    fileprivate static let hidden = "sign in with `quloud page` for details"
+    /// It ends up in the text of findings, where a command would keep its backticks. The sign-in form names it.
+    fileprivate static let hidden = "sign in for details"
 
     /// Before findings are made of it: they repeat what is here.
     fileprivate var withoutReasons: StatusReport {

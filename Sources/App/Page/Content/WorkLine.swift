@@ -25,7 +25,7 @@ extension WorkLine {
             switch work.kind {
             case .backup: "Backing up\(of)"
             case .audit: "Auditing holders"
-            case .healing: "Replacing lost replicas"
+            case .healing: "Adding missing replicas"
             case .restore: "Restoring\(of)"
             case .drill: "Running a restore drill\(of.isEmpty ? "" : " for\(of)")"
             }

@@ -2,7 +2,9 @@ import CMicroHTTPD
 
 /// How libmicrohttpd is started, and calls back.
 extension HTTPServer {
-    private static let headMax = 32 << 10
+    /// A browser also sends the cookies of every other program on this host, whatever its port. libmicrohttpd keeps
+    /// them twice, so this admits about 250 KB of them. It is the memory of each connection.
+    private static let headMax = 512 << 10
 
     /// The server's threads end before `stop` returns, which the caller must call.
     func startLibrary(on listening: Int32, _ tls: TLS?) -> OpaquePointer? {

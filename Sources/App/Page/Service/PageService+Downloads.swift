@@ -21,7 +21,10 @@ extension PageService {
             do {
                 try await write { try await stream.write($0) }
             } catch {
-                if Failure(explaining: error) != .cancelled { _ = try? jobs.begin("Download") { _ in throw error } }
+                // A client that hangs up has cancelled, or already has the last byte.
+                if Failure(explaining: error).kind != .interrupted {
+                    _ = try? jobs.begin("Download") { _ in throw error }
+                }
                 throw error
             }
         }

@@ -56,5 +56,9 @@ extension PageService {
 }
 
 extension HTTPRequest {
-    var bearer: String? { headers["authorization"].flatMap { $0.hasPrefix("Bearer ") ? String($0.dropFirst(7)) : nil } }
+    /// The client's key. It has a header of its own too, because a reverse proxy may need Authorization for itself.
+    var bearer: String? {
+        headers["quloud-key"]
+            ?? headers["authorization"].flatMap { $0.hasPrefix("Bearer ") ? String($0.dropFirst(7)) : nil }
+    }
 }

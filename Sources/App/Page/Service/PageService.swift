@@ -58,6 +58,11 @@ package struct PageService: Sendable {
                 response = Self.refusal(Failure(explaining: error), of: request)
             }
         }
+        if response.status == 401, request.hasProxyLogin {
+            // A browser takes any 401 for a refusal of that login, forgets it, and asks for it again.
+            response.status = 403
+            response.headers["Quloud-Status"] = "401"
+        }
         response.headers.merge(Self.protection) { own, _ in own }
         return response
     }
@@ -173,5 +178,7 @@ package struct PageService: Sendable {
 }
 
 extension HTTPRequest {
+    /// The node has no Basic login, so this one is for a reverse proxy, which has passed it on.
+    fileprivate var hasProxyLogin: Bool { headers["authorization"]?.hasPrefix("Basic ") ?? false }
     fileprivate var wantsHTML: Bool { headers["accept"]?.contains("text/html") ?? false }
 }

@@ -77,7 +77,7 @@ extension Route {
         return .json(
             Invitation(
                 report: report,
-                qr: QRCode("quloud join \(Wording.argument(report.address)) \(report.code)")?.rows ?? [],
+                qr: QRCode("sudo quloud join \(Wording.argument(report.address)) \(report.code)")?.rows ?? [],
                 warnings: notes.lines + [report.warning].compactMap(\.self)))
     }
 }

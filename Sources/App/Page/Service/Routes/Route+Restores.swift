@@ -84,9 +84,9 @@ extension RestoreReport {
             rest.problems -= kept
             text += "; kept \(HumanText.count(kept, "existing file")) with other content"
         }
-        guard let rootCommand, let shortfall = rest.shortfall else { return (text, rest.shortfall) }
+        guard let rootRemedy, let shortfall = rest.shortfall else { return (text, rest.shortfall) }
         return (
-            text, Failure(shortfall.kind, shortfall.message, hint: "only root may restore the rest: `\(rootCommand)`")
+            text, Failure(shortfall.kind, shortfall.message, hint: "only root may restore the rest: \(rootRemedy)")
         )
     }
 }
