@@ -35,4 +35,10 @@ import Testing
     func anythingButPlainWordsIsRefused(url: String) {
         #expect(throws: (any Error).self) { try DumpSource(url) }
     }
+
+    @Test(arguments: ["secret", "se@cret", "se/c#ret"])
+    func aPasswordInTheURLLeadsToTheCommandThatSavesIt(password: String) {
+        let problem = #expect(throws: InputProblem.self) { try DumpSource("postgresql://u:\(password)@h:5432/x") }
+        #expect(problem?.complaint.contains("quloud sets password") == true)
+    }
 }

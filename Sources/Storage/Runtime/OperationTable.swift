@@ -172,7 +172,7 @@ package final class OperationTable: Sendable {
         interrupt(id)
         savePauses(after: operation)
         try await entries.wait { $0[id] == nil }
-        note(Note(.operationCancelled, subject: operation.subject, "cancelled the \(operation.title)"))
+        note(Note(.operationCancelled, subject: operation.subject, operation.cancellationText))
         return operation
     }
 

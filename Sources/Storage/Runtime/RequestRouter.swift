@@ -70,7 +70,9 @@ package final class RequestRouter: Sendable {
             routes.dropped(reason)
             if reason == .oversized, let sender = question.sender { return refuse(question, from: sender) }
         } catch {
-            note(Note(.questionFailed, "could not answer another node's \(question.kind.rawValue) request: \(error)"))
+            // An own store gets its requests from this node.
+            let reason = Failure(explaining: error).message
+            note(Note(.questionFailed, "could not answer a request (\(question.kind.rawValue)): \(reason)"))
         }
         return nil
     }

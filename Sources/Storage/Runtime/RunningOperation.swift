@@ -42,6 +42,12 @@ package struct RunningOperation: Codable, Sendable, Equatable {
         let shown = Self.nouns[name] ?? String(name.map { $0 == "-" ? " " : $0 })
         return subject.isEmpty ? shown : "\(shown) of \(subject)"
     }
+
+    /// What to say once it has been cancelled.
+    package var cancellationText: String {
+        let kept = "; its uploads are kept for the next backup, unless you run `quloud prune --unfinished`"
+        return "cancelled the \(title)" + (name == "backup" ? kept : "")
+    }
 }
 
 extension Failure {

@@ -41,6 +41,14 @@ extension SystemTests {
             }
         }
 
+        @Test(arguments: [nil, 1100] as [Int64?]) func theHintNamesEveryStepThatFreesSpace(pruned: Int64?) {
+            var shortage = SpaceShortage(.member, limit: .quota)
+            shortage.prunedBytes = pruned
+            for step in ["quloud forget", "quloud prune --unfinished", "quloud holdings unlock"] {
+                #expect(shortage.hint.contains(step))
+            }
+        }
+
         @Test func aLostGreetingDoesNotKeepAHolderFromRefusing() async throws {
             try await World.with(holders: 0) { world, _ in
                 let holder = try await world.join(1) { $0.grantBytes = 4 << 20 }
@@ -65,6 +73,25 @@ extension SystemTests {
                 let result = try await owner.backup()
                 #expect(result.placement.partial > 0 && !result.isProtected)
                 #expect(try await owner.replicaMap().values.allSatisfy { $0.contains(roomy.id) })
+            }
+        }
+
+        @Test func theLastStepCountsReplicasEvenIfSomeAreStillMissing() async throws {
+            try await World.with(holders: 0) { world, _ in
+                _ = try await world.join(1)
+                let owner = try world.owner { $0.quorum = 3 }
+                owner.tree.write("/home/file", testBytes(200_000))
+                let made = try await owner.backup()
+                #expect(made.placement.fewest == 1)
+                _ = try await world.join(2)
+                _ = try await RollCall(owner.context).run()
+                var placement = made.placement
+                // Lets the step attempt its repair.
+                placement.partial = 0
+                let head = try #require(try await owner.context.catalog.head())
+                let result = try await BackupProtection(owner.context, tree: owner.tree, without: []) { _ in }
+                    .complete(made.snapshot, head, after: placement)
+                #expect(result.chunksBelowQuorum > 0 && result.placement.fewest == 2)
             }
         }
 

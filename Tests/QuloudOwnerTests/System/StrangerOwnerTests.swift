@@ -81,6 +81,45 @@ extension SystemTests {
             }
         }
 
+        @Test func aRepairMovesOnePieceOfEachChunkToANewMember() async throws {
+            try await withUnlabelled(holders: 3) { world, holders in
+                let (ids, friends) = (holders.map(\.id), Latest([holders[0].id]))
+                let strangers = Strangers(time: world.time, isMember: { friends.value.contains($0) }, askHost: { ids })
+                try await strangers.refresh(ifOlderThan: .zero)
+                let owner = try world.owner {
+                    ($0.quorum, $0.strangers, $0.pieces) = (2, strangers, PieceCounts(needed: 2, total: 3))
+                }
+                owner.tree.write("/home/file", testBytes(600_000))
+                try await owner.backup()
+                /// For each erasure-coded chunk, where each of its pieces is.
+                func places() async throws -> [[Set<NodeID>]] {
+                    let (map, all) = (
+                        try await owner.replicaMap(), try await owner.catalog.chunks(numberedAfter: 0, limit: .max)
+                    )
+                    let pieces = try await owner.catalog.pieces(of: all.map(\.id)).values.filter { !$0.isEmpty }
+                    try #require(!pieces.isEmpty)
+                    return pieces.map { $0.map { map[$0.id, default: []] } }
+                }
+
+                let new = try await world.join(4)
+                friends.set([ids[0], new.id])
+                _ = try await owner.lookAround(after: .seconds(2 * 86_400))
+                #expect(try await StrangerCopies(owner.context)?.mayMove() == true)
+                #expect(try await owner.heal().replicasPlaced > 0)
+                for pieces in try await places() { #expect(pieces.joined().sorted() == (ids + [new.id]).sorted()) }
+
+                _ = try await owner.audit()
+                #expect(try await owner.heal().moved > 0)
+                for pieces in try await places() {
+                    let nodes = Set(pieces.joined())
+                    #expect(
+                        pieces.allSatisfy { $0.count == 1 } && nodes.count == 3 && nodes.isSuperset(of: friends.value))
+                }
+                #expect(try await StrangerCopies(owner.context)?.mayMove() != true)
+                #expect(try await owner.heal().replicasPlaced == 0)
+            }
+        }
+
         @Test(arguments: [0, 1]) func strangersHaveNoVoteOnTheTime(friends: Int) async throws {
             try await withUnlabelled(holders: 3) { world, holders in
                 let ids = holders.map(\.id)

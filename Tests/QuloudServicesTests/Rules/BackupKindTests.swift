@@ -86,6 +86,23 @@ import Testing
         }
     }
 
+    @Test func uploadsOfADatabaseThatStopAreReportedUntilAccepted() async throws {
+        try await with(.oneOff) { home in
+            for version in 0..<5 {
+                let count = 2 * InMemoryDatabases.pageSize - InMemoryDatabases.header.count
+                home.tree.write("/upload", InMemoryDatabases.header + testBytes(count, seed: UInt64(version)))
+                try await home.perform(PutDatabaseRequest("till.db", from: "/upload"))
+                home.time.pass(Home.day)
+            }
+            home.time.pass(Home.day * 5)
+            try await home.backUp()
+            let old = try await home.alarms().filter { $0.name == .backupsOld }
+            #expect(old.map(\.accepts) == ["/quloud-databases/till.db"])
+            try await home.perform(AcceptRequest("/quloud-databases/till.db"))
+            #expect(try await !home.alarms().contains { $0.name == .backupsOld })
+        }
+    }
+
     @Test(arguments: Kind.allCases.filter(\.recurs)) func itsFailureIsReportedUntilItWorksAgain(kind: Kind) async throws
     {
         try await with(kind) { home in

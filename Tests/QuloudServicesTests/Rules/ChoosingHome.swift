@@ -58,18 +58,22 @@ final class ChoosingHome {
         .only(stores: Set(stores.filter { names.contains($0.name) }.map(\.id)), members: names.contains("@members"))
     }
 
-    func restart() async throws {
+    /// - Parameters:
+    ///   - isDaemon: as the service, which does not wait for slow stores if it has another destination.
+    ///   - opening: runs while each store is being opened.
+    func restart(isDaemon: Bool = false, opening: @escaping @Sendable () async throws -> Void = {}) async throws {
         await keeper?.close()
         home.restart()
         let ports = StorePorts { [places] site in
             (places[String(site.place.dropFirst())] ?? InMemoryStorePlace()).medium()
         } openIndex: { _ in
-            StoreIndex(InMemoryChunkIndex(), .new, complete: {}, close: { _ in })
+            try await opening()
+            return StoreIndex(InMemoryChunkIndex(), .new, complete: {}, close: { _ in })
         } keepIndexes: { _ in
         } sharesDisk: { _ in
             false
         }
-        keeper = StoreKeeper(try await owner.context, ports: ports, isDaemon: false, mayWrite: true) { _ in }
+        keeper = StoreKeeper(try await owner.context, ports: ports, isDaemon: isDaemon, mayWrite: true) { _ in }
         try await keeper?.configure(stores)
         await (try owner).context.stores.lookAgain.value()
     }

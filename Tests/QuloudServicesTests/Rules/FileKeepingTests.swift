@@ -62,6 +62,23 @@ import Testing
         }
     }
 
+    @Test func statusRaisesNoAlarmWhileTheirHeadIsOnItsWay() async throws {
+        try await Home.with { home in
+            try await home.backUp()
+            let owner = try await home.node().owner()
+            let before = try await home.catalog.head()?.sequence
+            try await propose("secret", in: home)
+            let (time, end) = (home.time, home.time.uptime + .seconds(3))
+            home.fabric.intercept { $0.kind == .question(.keep) && time.uptime < end ? .drop : .pass }
+            async let saving: Void = owner.saveSettings()
+            while try await home.catalog.head()?.sequence == before {
+                try await home.time.sleep(for: .milliseconds(50))
+            }
+            #expect(try await owner.status().headCopies > 0)
+            try await saving
+        }
+    }
+
     @Test func statusSaysWhileNoHeadHasThem() async throws {
         try await Home.with { home in
             try await home.backUp()

@@ -210,9 +210,11 @@ final class ScriptedCommands: CommandRunner {
     /// By command. Any other succeeds in silence.
     let outcomes = Latest<[String: (status: Int, output: String)]>([:])
     let runs = Latest(0)
+    let lastVariables = Latest<[String: String]>([:])
 
     func run(_ command: String, variables: [String: String], timeout: Duration) -> CommandReport {
         runs.update { $0 += 1 }
+        lastVariables.set(variables)
         let outcome = outcomes.value[command] ?? (0, "")
         return CommandReport(command: command, status: outcome.status, isTimedOut: false, output: outcome.output)
     }

@@ -123,6 +123,29 @@ import Testing
         }
     }
 
+    @Test func whatASourceBringsWhileStatusIsReadIsNotCalledLost() async throws {
+        try await Home.with { home in
+            home.settings.namesSources = true
+            home.restart()
+            try await home.backUp()
+            home.holders[0].connection.setCut(true)
+            try await home.addHolder()
+            home.tree.write("/home/later", testBytes(50_000))
+            home.restart()
+            try await home.backUp()
+            home.loseMachine()
+            try #require(try await home.perform(RecoverRequest()).missingChunks > 0)
+            let (owner, absent) = (try await home.node().owner(), home.holders[0].connection)
+            try #require(try await owner.awaitsSources())
+            home.catalog.interruption.set {
+                absent.setCut(false)
+                try? await owner.hearSources { _ in }
+            }
+            #expect(try await owner.status().chunksWithoutReplica == 0)
+            #expect(try await home.catalog.summary().chunksWithoutReplica == 0, "the search found them")
+        }
+    }
+
     @Test func aSourceWithAKnownHeadStillLeadsToThoseThatItNames() async throws {
         try await Home.with(holders: 2) { home in
             try await loseMachine(home)

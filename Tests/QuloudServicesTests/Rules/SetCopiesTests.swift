@@ -64,7 +64,7 @@ import Testing
             var (letters, films) = (
                 BackupSet(name: "letters", paths: ["/letters"]), BackupSet(name: "films", paths: ["/films"])
             )
-            (letters.schedule, letters.before) = (try Schedule("every 24h"), "prepare")
+            (letters.schedule, letters.before, letters.after) = (try Schedule("every 24h"), "prepare", "report")
             films.reach = .only(stores: [store.id], members: false)
             (home.settings.isAlone, home.sets) = (holders == 0, [letters, films])
             let owner = try await home.node().owner()
@@ -186,6 +186,42 @@ import Testing
             #expect(runs.map(\.outcome) == [.complete, .failed])
             #expect(runs.first?.snapshot == first && runs.first?.addedBytes ?? 0 > 200_000)
             #expect(runs.last?.times == 3 && runs.last?.hint?.contains("prepare") == true)
+        }
+    }
+
+    @Test func aRunThatAStoreFailsIsPartial() async throws {
+        try await withDisk(holders: 1) { site in
+            site.home.tree.write("/letters/large", testBytes(6_000_000))
+            let report = try await site.home.backUp("letters")
+            #expect(report.isProtected && report.shortfall != nil)
+            #expect(try await site.runs().map(\.outcome) == [.partial])
+            #expect(await site.owner.describe(report).hasSuffix("); store usb is full"))
+            #expect(site.home.commands.lastVariables.value["QULOUD_RESULT"] == "partly")
+        }
+    }
+
+    @Test func aDiskThatIsAwayFailsNoRun() async throws {
+        try await withDisk(holders: 1) { site in
+            await site.plug(false)
+            try await site.backUp(seed: 1)
+            #expect(try await site.runs().map(\.outcome) == [.complete])
+        }
+    }
+
+    @Test func aReportCountsTheReplicasThatTheLastStepUploaded() async throws {
+        try await withDisk(holders: 1) { site in
+            site.home.tree.write("/letters/file", testBytes(200_000))
+            let (task, settings) = (BackupTask([Array("/letters".utf8)]), site.owner.context.settings)
+            let made = try await site.owner.backup(task, from: nil, with: settings, observer: { _ in })
+            var placement = made.placement
+            (placement.fewest, placement.peerProblem) = (0, "the broker is unreachable")
+            let result = BackupResult(
+                snapshot: made.snapshot, progress: made.progress, placement: placement, headCopies: made.headCopies,
+                chunksBelowQuorum: made.chunksBelowQuorum, outlook: made.outlook, offlineHolders: [], idleExcludes: [],
+                warnings: [], held: [])
+            let summary = try await site.home.catalog.summary()
+            let report = BackupReport(result, summary: summary, settings: settings, took: .seconds(1))
+            #expect(report.text.contains("1 of 1 replica of the new data") && report.peerProblem == nil)
         }
     }
 

@@ -1,12 +1,12 @@
 import QuloudCore
 import QuloudCrypto
-import QuloudPresentation
 import QuloudTestKit
 import QuloudTestTraits
 import Testing
 
 @testable import QuloudHolder
 @testable import QuloudOwner
+@testable import QuloudPresentation
 @testable import QuloudServices
 
 /// Status claims of a bucket only what the node has seen, and work that fails holds up no other.
@@ -16,6 +16,7 @@ import Testing
         let place = InMemoryStorePlace(isBucket: true)
         let passes = Latest(0)
         let refusesLocks = Latest(false)
+        let opening = Latest<@Sendable () async throws -> Void>({})
         let id: NodeID
         let index = InMemoryChunkIndex()
         private var chores = StoreChores()
@@ -33,7 +34,7 @@ import Testing
         }
 
         /// Starts the node again, with this setting.
-        func open(lockDays: Int, at address: String = "s3://backups/nas") async throws {
+        func open(lockDays: Int, at address: String = "s3://backups/nas", waits: Bool = true) async throws {
             await close()
             home.restart()
             chores = StoreChores()
@@ -46,8 +47,10 @@ import Testing
             }
             let ports = StorePorts { [place] _ in
                 place.medium()
-            } openIndex: { [index] _ in
-                StoreIndex(index, try await index.usage().chunks == 0 ? .new : .whole, complete: {}, close: { _ in })
+            } openIndex: { [index, opening] _ in
+                try await opening.value()
+                return StoreIndex(
+                    index, try await index.usage().chunks == 0 ? .new : .whole, complete: {}, close: { _ in })
             } keepIndexes: { _ in
             } sharesDisk: { _ in
                 false
@@ -57,7 +60,8 @@ import Testing
             let context = try await home.node().owner().context
             keeper = StoreKeeper(context, ports: ports, isDaemon: false, mayWrite: true) { _ in }
             try await keeper?.configure([OwnStore("cloud", id: id, at: site)])
-            await context.stores.lookAgain.value()
+            let look = Task { await context.stores.lookAgain.value() }
+            if waits { await look.value }
         }
 
         func close() async { await keeper?.close() }
@@ -92,6 +96,27 @@ import Testing
             try await bucket.tend()
             try await body(home, bucket)
             await bucket.close()
+        }
+    }
+
+    @Test func aBucketOnSiteIsNamedWhereStatusAsksForOneOffSite() async throws {
+        try await withBucket(lockDays: 0) { _, bucket in
+            let hint = try #require(try await bucket.finding(.siteOnly)?.hint)
+            #expect(hint.hasPrefix("store cloud counts as on site"))
+            #expect(hint.contains("`quloud stores edit cloud --off-site`"))
+        }
+    }
+
+    @Test func anAuditThatEndsWhileAStoreIsBeingOpenedSaysWhyItFailed() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            bucket.opening.set { [time = home.time] in
+                try await time.sleep(for: .seconds(5))
+                throw BlobStoreError(.failed, "could not connect")
+            }
+            try await bucket.open(lockDays: 0, waits: false)
+            try await home.time.sleep(for: .seconds(1))
+            let report = try await AuditRequest().run(in: home.node()) { _ in }
+            #expect(report.stores?.first?.problem?.contains("could not connect") == true)
         }
     }
 
@@ -181,6 +206,61 @@ import Testing
         }
     }
 
+    @Test func archivedObjectsAreNotCalledDamaged() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            let old = try await bucket.place.blobs.packs(after: nil, limit: .max)
+            home.tree.write("/home/film", testBytes(2_000_000))
+            try await home.backUp()
+            bucket.place.blobs.setArchived(old)
+            _ = try? await home.perform(AuditRequest(node: "cloud"))
+            _ = try? await home.perform(HealRequest())
+            #expect(try await bucket.finding(.ownStoreDamaged) == nil)
+        }
+    }
+
+    @Test func aBucketThatIsArchivedAsAWholeIsNeitherFullNorABadDisk() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            let pack = try #require(try await bucket.place.blobs.packs(after: nil, limit: 1).first)
+            let context = try await home.node().owner().context
+            let store = try #require(context.stores[bucket.id])
+            let watch = try #require(store.holder).context.watch
+            watch.isArchived(pack, "HTTP 403", at: home.time.now)
+            watch.cannotRead("HTTP 403")
+            let refusal = try await DestinationsFull([bucket.id], in: context)
+            #expect(context.noteFailedWrite(refusal, at: store.store) is StoreWriteFailure)
+            let status = try await bucket.status()
+            #expect(!status.isFull && status.problem?.contains("archived") == true)
+        }
+    }
+
+    @Test func replicasThatAnAuditCouldNotReadAreReportedWithTheKnownCause() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            var status = try await bucket.status()
+            var failures = status.failing ?? []
+            failures.note(.sample, problem: "the object is archived", at: home.time.now)
+            (status.suspectChunks, status.failing) = (3, failures)
+            let findings = status.findings(TimeText(now: home.time.now.milliseconds, isUTC: true), hasBackups: true)
+            let unread = try #require(findings.first { $0.name == .ownStoreDamaged })
+            #expect(unread.text.contains("archived") && !unread.hint.contains("disk"))
+        }
+    }
+
+    @Test func makingRoomSaysWhatArchivedObjectsKeep() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            let all = try await bucket.index.holdings(after: nil, limit: 1000)
+            let packs = Dictionary(grouping: all, by: \.place.pack)
+            let shared = try #require(packs.values.first { $0.count > 1 })
+            try await bucket.index.remove([shared[0]])
+            bucket.place.blobs.setArchived([shared[0].place.pack])
+            let owner = try await home.node().owner()
+            let store = try #require(owner.context.stores[bucket.id])
+            let failure = await #expect(throws: Failure.self) {
+                try await owner.freeSpaceOnRequest(in: store, sparesSnapshot: false) { _ in }
+            }
+            #expect(failure?.kind == .partly && failure?.message.contains("archived") == true)
+        }
+    }
+
     @Test(arguments: ["audit", "drill", "restore"]) func damageIsReportedWhateverMeetsIt(work: String) async throws {
         try await withBucket(lockDays: 0) { home, bucket in
             #expect(try await bucket.finding(.ownStoreDamaged) == nil)
@@ -213,7 +293,7 @@ import Testing
             let holding = try #require(try await bucket.index.holdings(after: nil, limit: 1).first)
             bucket.place.blobs.failToRead(holding.key)
             let report = try await home.perform(AuditRequest(node: "cloud"))
-            #expect(report.text.contains("could not read 1 replica") && report.postponed?.map(\.name) == ["cloud"])
+            #expect(report.text.contains("could not read 1 chunk") && report.postponed?.map(\.name) == ["cloud"])
             #expect(try await bucket.finding(.ownStoreDamaged)?.severity == .attention)
         }
     }
@@ -259,6 +339,16 @@ import Testing
             await stores.lookAgain.value()
             let status = try await bucket.status()
             #expect(status.destination?.state == .ready && status.chunks == 0)
+        }
+    }
+
+    @Test func aRestoreThatFailedBesideTheDaemonHasItCheckItsStores() async throws {
+        try await withBucket(lockDays: 0) { home, bucket in
+            let (node, faults) = (try await home.node(), RetrievalFaults())
+            bucket.place.change { $0.id = nil }
+            faults.noteFailure()
+            for request in RetrievalFaultsRequest.requests(for: faults) { _ = try await request.run(in: node) { _ in } }
+            #expect(try node.owner().context.destinations[bucket.id].state == .emptied)
         }
     }
 

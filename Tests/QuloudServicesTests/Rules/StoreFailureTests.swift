@@ -74,14 +74,19 @@ import Testing
         }
     }
 
-    @Test func aBackupReplacesWhatARevertedHolderHasLost() async throws {
+    @Test(arguments: [false, true]) func aBackupReplacesWhatARevertedHolderHasLost(isFoundBefore: Bool) async throws {
         try await Home.with { home in
             try await home.backUp()
             let saved = (index: home.holders[0].index.copy(), blobs: home.holders[0].blobs.copy())
             home.tree.write("/home/later", testBytes(100_000))
             try await home.backUp()
             try await home.perform(AuditRequest())
+            try await home.time.sleep(for: .seconds(30))
             try await home.restart(holder: 0, index: saved.index, blobs: saved.blobs)
+            if isFoundBefore {
+                try await home.lookAround()
+                #expect(try await home.perform(IfLostRequest(IfLostRequest.thisMachine)).shortfall != nil)
+            }
             #expect(try await home.backUp().isProtected)
             home.loseMachine()
             try await home.perform(RecoverRequest())

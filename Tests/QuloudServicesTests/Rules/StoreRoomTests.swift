@@ -53,6 +53,27 @@ import Testing
             owner.sets.all = [set]
         }
 
+        func refuseDeletion(_ refuses: Bool) { places.value["/usb"]?.blobs.setRefusesDeletion(refuses) }
+
+        /// Makes each write to the disks take a second.
+        func slowDown() {
+            for place in places.value.values {
+                place.blobs.beforeCommit.set { [time = home.time] in try? await time.sleep(for: .seconds(1)) }
+            }
+        }
+
+        func choice(_ kind: RoomChoice.Kind) async throws -> RoomChoice {
+            try #require(try await home.perform(RoomRequest("usb")).choices.first { $0.kind == kind })
+        }
+
+        /// Makes room, and expects about as much as the choice has promised.
+        func take(_ choice: RoomChoice) async throws {
+            let before = try await freeBytes()
+            try await home.perform(MakeRoomRequest(choice, in: "usb"))
+            let freed = try await freeBytes() - before
+            #expect(abs(freed - choice.bytes) < choice.bytes / 10, "\(freed) of \(choice.bytes)")
+        }
+
         func eject(_ name: String) async throws { try await home.perform(EjectStoreRequest(name)) }
         func close() async { await keeper.close() }
 
@@ -69,8 +90,11 @@ import Testing
         func freeBytes() async throws -> Int64 { try await home.perform(StoresRequest())[0].space?.freeBytes ?? 0 }
     }
 
-    private func withDisk(_ body: (Desk) async throws -> Void) async throws {
+    private func withDisk(_ body: (Desk) async throws -> Void) async throws { try await withDisk({ _ in }, body) }
+
+    private func withDisk(_ edit: (inout OwnerSettings) -> Void, _ body: (Desk) async throws -> Void) async throws {
         try await Home.with(holders: 0) { home in
+            edit(&home.settings)
             let desk = try await Desk(home)
             try await desk.add("usb", bytes: 6_000_000)
             try await body(desk)
@@ -104,13 +128,120 @@ import Testing
             try await desk.daysPass(12, bytes: 300_000)
             let pinned = try await home.snapshots()[2]
             try await home.perform(PinRequest(snapshots: [pinned], isPinned: true))
-            let choice = try #require(try await home.perform(RoomRequest("usb")).choices.first { $0.kind == kind })
-            let before = try await desk.freeBytes()
-            try await home.perform(MakeRoomRequest(choice, in: "usb"))
-            let freed = try await desk.freeBytes() - before
-            #expect(abs(freed - choice.bytes) < choice.bytes / 10, "\(freed) of \(choice.bytes)")
+            let choice = try await desk.choice(kind)
+            try await desk.take(choice)
             #expect(!choice.snapshots.contains(pinned))
             #expect(try await home.restored("home")["/home/shared"] == testBytes(700_000, seed: 901))
+        }
+    }
+
+    @Test func makingRoomFailsIfTheStoreRefusesToDelete() async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            try await desk.daysPass(4, bytes: 600_000)
+            let choice = try #require(try await home.perform(RoomRequest("usb")).choices.first { $0.kind == .newest })
+            let before = try await desk.freeBytes()
+            desk.refuseDeletion(true)
+            let failure = await #expect(throws: Failure.self) {
+                try await home.perform(MakeRoomRequest(choice, in: "usb"))
+            }
+            #expect(failure?.kind == .partly && failure?.message.contains("but cannot free space in store usb") == true)
+            await #expect(throws: Failure.self) { try await home.perform(PruneRequest(makesRoomIn: "usb")) }
+
+            desk.refuseDeletion(false)
+            try await home.perform(MakeRoomRequest(RoomChoice(.unneeded), in: "usb"))
+            #expect(try await desk.freeBytes() > before + choice.bytes / 2)
+        }
+    }
+
+    @Test func heldForgetsOnlyTheHeldSnapshot() async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            for number in 0..<12 {
+                home.tree.write("/home/photo\(number)", testBytes(200_000, seed: 900 + UInt64(number)))
+            }
+            try await desk.daysPass(1, bytes: 10_000)
+            for number in 0..<12 { home.tree.remove("/home/photo\(number)") }
+            try await desk.daysPass(2, bytes: 10_000)
+            let (all, choice) = (try await home.snapshots(), try await desk.choice(.held))
+            #expect(choice.snapshots == [all[0]] && choice.bytes > 2_000_000)
+            try await desk.take(choice)
+            #expect(try await home.snapshots() == Array(all[1...]))
+            #expect(try await home.restored("home")["/home/project"] == home.tree.content(of: "/home/project"))
+        }
+    }
+
+    @Test func partialForgetsWhatAFailedBackupHasLeft() async throws {
+        try await withDisk {
+            ($0.checkpointInterval, $0.memoryMax) = (.seconds(2), 1 << 20)
+        } _: { desk in
+            let home = desk.home
+            try await desk.daysPass(1, bytes: 100_000)
+            let whole = try await home.snapshots()
+            for number in 10..<50 {
+                home.tree.write("/home/film\(number)", testBytes(300_000, seed: 900 + UInt64(number)))
+            }
+            desk.slowDown()
+            await #expect(throws: Failure.self) { try await home.backUp() }
+            let choice = try await desk.choice(.partial)
+            #expect(try await choice.snapshots == home.catalog.allSnapshots().partial.map(\.id.description))
+            try await desk.take(choice)
+            #expect(try await home.catalog.allSnapshots().map(\.id.description) == whole)
+            #expect(try await home.restored("home")["/home/project"] == home.tree.content(of: "/home/project"))
+        }
+    }
+
+    @Test func oldLetsAFullDiskCatchUpWithASnapshotThatIsElsewhere() async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            try await desk.add("big", bytes: 50_000_000)
+            try await desk.daysPass(1, bytes: 4_000_000)
+            let old = try await home.snapshots()
+            try await desk.eject("usb")
+            try await desk.daysPass(1, bytes: 4_000_000)
+            try await home.perform(ForgetRequest(snapshots: old))
+            try await home.perform(PruneRequest())
+            try await home.perform(StoresRequest(resuming: "usb"))
+            try await desk.owner.catchUpStores { _ in }
+            let choices = try await home.perform(RoomRequest("usb")).choices
+            try #require(choices.map(\.kind) == [.old])
+            #expect(choices[0].bytes > 3_900_000)
+            let made = try await home.perform(MakeRoomRequest(choices[0], in: "usb"))
+            #expect(made.forgotten == 0 && made.store.isCurrent && !made.store.isFull)
+            try await desk.eject("big")
+            #expect(try await home.restored("home")["/home/project"] == home.tree.content(of: "/home/project"))
+        }
+    }
+
+    @Test func stopNeedsAnotherDestinationAndFreesTheSpaceLater() async throws {
+        try await withDisk { desk in
+            let home = desk.home
+            try await desk.daysPass(3, bytes: 1_000_000)
+            #expect(try await !home.perform(RoomRequest("usb")).choices.contains { $0.kind == .stop })
+            try await desk.add("big", bytes: 50_000_000)
+            try await desk.owner.catchUpStores { _ in }
+            let (old, choice) = (try await home.snapshots(), try await desk.choice(.stop))
+            #expect(choice.to == ["big"] && choice.bytes == 0 && choice.snapshots.isEmpty)
+            let (later, before) = (try #require(choice.laterBytes), try await desk.freeBytes())
+            try desk.send(to: "big")
+            #expect(try await home.perform(MakeRoomRequest(choice, in: "usb")).forgotten == 0)
+            try await desk.daysPass(1, bytes: 1_000_000)
+            #expect(try await abs(desk.freeBytes() - before) < 200_000)
+            try await home.perform(AuditRequest())
+            try await home.perform(ForgetRequest(snapshots: old))
+            try await home.perform(MakeRoomRequest(RoomChoice(.unneeded), in: "usb"))
+            let freed = try await desk.freeBytes() - before
+            #expect(abs(freed - later) < later / 10, "\(freed) of \(later)")
+        }
+    }
+
+    @Test func anOwnerWithOneDiskReadsNothingOfReplicas() async throws {
+        try await withDisk { desk in
+            try await desk.daysPass(1, bytes: 100_000)
+            let audit = try await desk.home.perform(AuditRequest()).text
+            #expect(audit.contains("chunks in store usb") && !audit.contains("replica"), "\(audit)")
+            let note = try #require(try await desk.home.findings().first { $0.name == .siteOnly })
+            #expect(!note.text.contains("replica"))
         }
     }
 
@@ -168,6 +299,24 @@ import Testing
             try await desk.add("big", bytes: 50_000_000)
             let stores = try await desk.home.perform(StoresRequest())
             #expect(stores.filter { $0.hasNoSnapshot == true }.map(\.name) == ["big"])
+        }
+    }
+
+    @Test func aStoreWasNeverUpToDateBeforeItsFirstSnapshot() async throws {
+        try await withDisk { desk in
+            try desk.send(to: "usb")
+            try await desk.add("big", bytes: 50_000_000)
+            _ = try await StoreUpkeep().isCatchUpDue(for: desk.owner)
+            try await desk.daysPass(9, bytes: 10_000)
+            _ = try await StoreUpkeep().isCatchUpDue(for: desk.owner)
+            let stores = try await desk.home.perform(StoresRequest())
+            #expect(stores.filter { $0.currentAt == nil }.map(\.name) == ["big"])
+            let big = try desk.owner.store(named: "big")
+            #expect(!big.isOverdue(at: desk.home.time.now))
+            var writer = WireWriter()
+            big.record.write(to: &writer)
+            var reader = WireReader(writer.bytes)
+            #expect(try StoreRecord(from: &reader).unneededAt == big.record.unneededAt)
         }
     }
 

@@ -70,6 +70,27 @@ import Testing
         }
     }
 
+    @Test(arguments: [0, 0.5]) func aListingFindsAPackThatWasCutShort(shareLeft: Double) async throws {
+        try await withDisk { disk in
+            try await disk.backUp("/letters", 1_000_000, seed: 1)
+            let known = try #require(disk.owner.context.stores[disk.id])
+            _ = try await disk.owner.list(known)
+            #expect(try await disk.damage() == nil)
+
+            let before = try await disk.index.usage().chunks
+            let blobs = disk.place.blobs
+            let pack = try #require(try await blobs.listing(after: nil, limit: 99).max { $0.size ?? 0 < $1.size ?? 0 })
+            let size = Int64(Double(pack.size ?? 0) * shareLeft)
+            let held = try await disk.index.holdings(in: [pack.pack])
+            let cutOff = held.count { $0.place.offset + Int64($0.storedSize) > size }
+            blobs.cut(pack.pack, to: size)
+            _ = try await disk.owner.list(known)
+            #expect(try await disk.index.usage().chunks == before - cutOff)
+            #expect(try await disk.status().lackingChunks > 0)
+            #expect(try await disk.damage() != nil)
+        }
+    }
+
     @Test func anUnreadableReplicaIsWrittenAgainAndCountsAsDamage() async throws {
         try await withDisk { disk in
             try await disk.backUp("/letters", 100_000, seed: 1)

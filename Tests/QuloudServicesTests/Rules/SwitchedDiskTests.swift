@@ -69,6 +69,9 @@ import Testing
         try await withDisk { home, disk, owner in
             let ejected = try await home.perform(EjectStoreRequest("usb"))
             #expect(ejected.ejection(.current).hasSuffix("you can unplug it"))
+            var behind = ejected
+            (behind.isCurrent, behind.currentAt) = (false, home.time.now.milliseconds)
+            #expect(behind.ejection(.current).contains("is behind"))
             try await home.time.sleep(for: .seconds(7200))
             let waiting = try await status(home)
             #expect(waiting.state == .ejected && !waiting.isOffSite && !waiting.survivesBreakIn)
@@ -78,6 +81,15 @@ import Testing
             #expect(gone.state == .unplugged && gone.isOffSite && gone.survivesBreakIn)
             disk.mount(on: ["/mnt/usb"])
             #expect(try await status(home).state == .attached)
+        }
+    }
+
+    @Test func anEjectedDiskHasTheSettingsThatWereJustChanged() async throws {
+        try await withDisk { home, _, owner in
+            let settings = Array("changed".utf8)
+            try await owner.propose(settings: settings)
+            #expect(try await home.perform(EjectStoreRequest("usb")).isCurrent)
+            #expect(try await owner.recoveryGaps(settings: settings).isEmpty)
         }
     }
 

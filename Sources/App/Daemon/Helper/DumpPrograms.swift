@@ -10,6 +10,8 @@ import QuloudSystem
 /// Runs pg_dump and mariadb-dump with fixed options, confined, and with the password on a descriptor.
 package struct DumpPrograms: DumpRunner {
     private let directory: DataDirectory
+    /// How much of the data directory's disk stays free. It follows the configuration.
+    private let reserve: @Sendable () -> Int
     /// How long a dump may deliver less than was asked for, as when it waits for a lock.
     private static let patience: Duration = .seconds(3600)
     private static let readable =
@@ -19,7 +21,9 @@ package struct DumpPrograms: DumpRunner {
             "services", "ssl/certs", "ssl/openssl.cnf",
         ].map { "/etc/" + $0 }
 
-    package init(_ directory: DataDirectory) { self.directory = directory }
+    package init(_ directory: DataDirectory, reserve: @escaping @Sendable () -> Int = { 0 }) {
+        (self.directory, self.reserve) = (directory, reserve)
+    }
 
     package var account: (user: UInt32, group: UInt32) { (geteuid(), getegid()) }
 
@@ -29,7 +33,7 @@ package struct DumpPrograms: DumpRunner {
         let read = try await start(source, password: nil, withData: true, patience: Self.patience, omits: omits)
         // pg_dump turns its server's timeouts off, so it can wait for the backup.
         guard source.server == .mariadb else { return read }
-        let spool = DumpSpool(of: read, in: directory.path)
+        let spool = DumpSpool(of: read, in: directory.path, keepingFree: Int64(reserve()))
         return { (count) throws(TreeError) in try await spool.read(count) }
     }
 

@@ -6,7 +6,7 @@ import QuloudSystem
 /// Reads a dump as fast as it comes, and keeps what the backup has not taken yet in a file without a name.
 ///
 /// MariaDB drops a client that reads nothing for `net_write_timeout`, a minute by default, and mariadb-dump cannot raise
-/// it. The file takes at most half of the free space; beyond that the dump has to wait.
+/// it. The file takes at most half of the free space above the node's reserve; beyond that the dump has to wait.
 final class DumpSpool: Sendable {
     private enum Part {
         case inMemory([UInt8])
@@ -28,13 +28,13 @@ final class DumpSpool: Sendable {
     private let pool = BlockingPool(label: "quloud.spool", width: 1)
     private let filling: Task<Void, Never>
 
-    init(of source: @escaping SourceStream.Read, in folder: String) {
+    init(of source: @escaping SourceStream.Read, in folder: String, keepingFree reserve: Int64) {
         filling = Task { [state, pool] in
             let file = try? await pool.run {
                 try FileDescriptor.open(Array(folder.utf8), O_RDONLY | O_DIRECTORY).openUnnamed(mode: 0o600)
             }
             do throws(TreeError) {
-                try await Self.fill(state, from: source, file: file, pool)
+                try await Self.fill(state, from: source, file: file, reserve: reserve, pool)
                 state.update { $0.end = .success(()) }
             } catch {
                 state.update { $0.end = .failure(error) }
@@ -47,7 +47,8 @@ final class DumpSpool: Sendable {
     private static var interruption: TreeError { TreeError(.failed, "the dump was interrupted") }
 
     private static func fill(
-        _ state: Latest<State>, from source: SourceStream.Read, file: FileDescriptor?, _ pool: BlockingPool
+        _ state: Latest<State>, from source: SourceStream.Read, file: FileDescriptor?, reserve: Int64,
+        _ pool: BlockingPool
     ) async throws(TreeError) {
         var offset: Int64 = 0
         while true {
@@ -60,7 +61,7 @@ final class DumpSpool: Sendable {
                     state.update { $0.parts.append(.inMemory(bytes)) }
                     break
                 }
-                if let file, await pool.run({ write(bytes, to: file, at: range, besides: now.diskBytes) }) {
+                if let file, await pool.run({ write(bytes, to: file, at: range, besides: now.diskBytes + reserve) }) {
                     offset = range.upperBound
                     state.update {
                         $0.parts.append(.inFile(file, range))
@@ -76,10 +77,11 @@ final class DumpSpool: Sendable {
     }
 
     /// False if there is no room. It blocks.
-    private static func write(_ bytes: [UInt8], to file: FileDescriptor, at range: Range<Int64>, besides used: Int64)
+    /// - Parameter kept: how much must stay free.
+    private static func write(_ bytes: [UInt8], to file: FileDescriptor, at range: Range<Int64>, besides kept: Int64)
         -> Bool
     {
-        guard let free = try? file.room().free, used + Int64(bytes.count) < free else { return false }
+        guard let free = try? file.room().free, kept + Int64(bytes.count) < free else { return false }
         return (try? file.write(bytes, from: 0, count: bytes.count, at: range.lowerBound)) != nil
     }
 

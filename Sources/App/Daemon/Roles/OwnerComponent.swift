@@ -189,7 +189,11 @@ struct OwnerComponent: Component {
             all, commands: ShellCommands(), afterCommands: AfterCommands(in: directory.state, for: all),
             failedFiles: FailedFiles(in: directory.state),
             sources: SetSources(
-                dumps: DumpPrograms(directory), helper: directory.helper(isDaemon: environment.isDaemon)))
+                dumps: DumpPrograms(directory) { [current = environment.configuration] in
+                    current.value.holder.reserveFree
+                },
+                helper: directory.helper(isDaemon: environment.isDaemon)),
+            cancelled: CancelledBackups(in: directory.state, for: all))
         var service = OwnerService(
             context, tree: tree, folders: await folders(configuration, in: tree), sets: sets,
             plan: .init(configuration),

@@ -91,15 +91,7 @@ struct RecoveryUpkeep: Sendable {
             do { try await rebook(besides: &rebooked) } catch {
                 logger.tellFailure(of: "renewing recovered leases", error)
             }
-            do {
-                // The recovery may be a drill, and a new head would put the original machine behind.
-                let snapshots = try await owner.context.catalog.snapshots()
-                if try !RestoreHold(in: directory.state).isUntouched(among: snapshots) {
-                    try await owner.saveForRecovery()
-                }
-            } catch is HistoryError {
-                // Status reports it, and nothing can be saved until it is resolved.
-            } catch {
+            do { try await owner.saveSettings() } catch {
                 logger.tellFailure(of: "saving the settings", error)
             }
         } while (try? await Task.sleep(for: backoff.next())) != nil

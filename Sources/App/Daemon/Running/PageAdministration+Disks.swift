@@ -86,7 +86,14 @@ extension PageAdministration {
     func clearStaging() async throws {
         try await folders.run { [paths] in
             let path = MachineFolders.restoreFolder(paths)
-            let folder = try FileDescriptor.open(Array(path.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
+            let folder: FileDescriptor
+            do throws(Errno) {
+                folder = try .open(Array(path.utf8), O_RDONLY | O_DIRECTORY | O_NOFOLLOW)
+            } catch {
+                // The first restore creates the folder, and its undo removes it again.
+                guard error.code == ENOENT else { throw error }
+                return
+            }
             for name in Self.staged(in: folder) { try? folder.remove(name) }
             guard !Self.staged(in: folder).isEmpty else { return }
             throw Failure(

@@ -94,6 +94,12 @@ final class PageAdministration: Administration {
     }
 
     func apply(_ change: SettingsChange, to revision: String) async throws -> SettingsReport {
+        if case .addSet(let name, let values) = change {
+            let before = try await pool.run { [self] in try ConfigurationEdit(file).before(paths) }
+            try await before.requireAdoptable(bySet: name, isChosen: values["to"] != nil) {
+                try await node.perform(SnapshotsRequest()) { _ in }
+            }
+        }
         guard begin() else { throw Failure(.locked, "another change is being applied", hint: "save again in a moment") }
         let saved: ConfigurationEdit
         do { saved = try await pool.run { [self] in try save(change, to: revision) } } catch {

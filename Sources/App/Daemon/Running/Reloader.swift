@@ -48,6 +48,8 @@ final class Reloader: Sendable {
         let new = try await DataDirectory.files.run(load)
         try await check(new)
         let changed = new.changedKeys(since: running)
+        let names = Set(new.backups.flatMap { [$0.name] + $0.formerNames })
+        let removedSets = running.backups.map(\.name).filter { !names.contains($0) }
         let files = Self.files(of: new)
         guard let supervisor = try await supervisor.value()() else { throw CancellationError() }
         node.network.forgetRefusals()
@@ -71,7 +73,8 @@ final class Reloader: Sendable {
         if let file { await ConfigurationCopy(in: new.directory).update(from: file, logger: node.environment.logger) }
         node.environment.logger.tell(.configurationApplied, "configuration reloaded")
         return ReloadReport(
-            changed: changed.map(\.path), restarted: restarted.filter { $0 != .membership }, needsRestart: needsRestart)
+            changed: changed.map(\.path), restarted: restarted.filter { $0 != .membership }, needsRestart: needsRestart,
+            removedSets: removedSets)
     }
 
     /// Whether a reload would restart the web server.

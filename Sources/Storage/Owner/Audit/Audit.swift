@@ -114,9 +114,16 @@ package actor Audit {
         }.compactMap { $0.attached?.node }
     }
 
-    /// Audits what is due until no copy is suspect, or nothing more comes of it.
-    static func ofSuspects(_ context: OwnerContext, tree: any SourceTree, observer: @escaping Observer) async throws {
-        while try await context.catalog.summary().replicas.suspect > 0 {
+    /// Audits what is due until no reverted holder has a suspect replica, or nothing more comes of it.
+    static func ofReverted(
+        _ context: OwnerContext, besides absent: Set<NodeID>, tree: any SourceTree, observer: @escaping Observer
+    ) async throws {
+        let reverted = context.destinations.nodes(where: \.isReverted).subtracting(absent)
+        while !reverted.isEmpty {
+            let suspected = try await context.catalog.summary().byNode.filter { $0.replicas.suspect > 0 }
+            let settled = reverted.subtracting(suspected.map(\.node.id))
+            context.destinations.apply(.settled, to: settled)
+            guard settled != reverted else { return }
             let result = try await Audit(context, tree: tree, observer: observer).run(.due)
             guard result.valid + result.lost.count > 0 else { return }
         }

@@ -94,8 +94,9 @@ package struct Backup: Sendable {
         defer { release() }
         guard !stop.isAsked else { throw BackupStopped() }
         let forecast = try await SpaceForecast(context, for: task)
-        return try await SendingProgress.showing(context.limits.sentBytes, context.time, to: observer) { shown in
-            let progress = ProgressMeter(BackupProgress(), time: context.time) { forecast.report($0, to: shown) }
+        return try await TransferProgress.showing(
+            BackupProgress(), context.limits, context.time, to: observer, report: { forecast.report($0, to: $1) }
+        ) { progress in
             do {
                 return try await run(task, progress, until: stop, saved: release)
             } catch {
@@ -190,15 +191,13 @@ package struct Backup: Sendable {
         // What a holder did not renew it may not have: it is asked for a proof, and what is lost placed anew.
         if made.renewal.refused > 0 { _ = try await Audit(context, tree: tree, observer: observer).run(.due) }
         let unconfirmed = try await RollCall(context).confirmHolders(besides: copies.kept.union(copies.refused))
-        if await history.hasFoundReverted || copies.hasFoundReverted {
-            try await Audit.ofSuspects(context, tree: tree, observer: observer)
-        }
+        try await Audit.ofReverted(context, besides: unconfirmed, tree: tree, observer: observer)
         let protection = try await BackupProtection(
             context, tree: tree, without: unconfirmed, turn: turn, observer: observer
         )
         .complete(snapshot, written.head, after: made.placement)
         return BackupResult(
-            snapshot: snapshot, progress: progress, placement: made.placement,
+            snapshot: snapshot, progress: progress, placement: protection.placement,
             headCopies: try await KeptHeads(context, since: written.head).holders.count,
             chunksBelowQuorum: protection.chunksBelowQuorum,
             outlook: protection.outlook, offlineHolders: protection.offlineHolders,

@@ -4,8 +4,12 @@ import QuloudCore
 struct BackupProtection: Sendable {
     struct Result: Sendable {
         let chunksBelowQuorum: Int
+        /// The most replicas or pieces that one of those chunks lacks.
+        let mostLacking: Int
         let outlook: RestoreOutlook
         let offlineHolders: Set<NodeID>
+        /// The run's summary, with what this step has added.
+        var placement = PlacementSummary()
     }
 
     private let context: OwnerContext
@@ -30,12 +34,18 @@ struct BackupProtection: Sendable {
             try await FillStores(context, tree: tree, turn: turn, observer: observer).run(retriesFailed: false)
         }
         var result = try await assess(snapshot, head)
+        let lackingBefore = result.mostLacking
         // If new chunks found too few holders, earlier ones would not find more.
         if result.chunksBelowQuorum > 0 && placement.partial == 0 && placement.peerProblem == nil
             || result.outlook.needsOffSiteCopies
         {
             try await repair()
             result = try await assess(snapshot, head)
+        }
+        result.placement = placement
+        // A problem with the peers is over only if they have taken replicas since.
+        if result.chunksBelowQuorum > 0, placement.peerProblem == nil || result.mostLacking < lackingBefore {
+            result.placement.raiseFewest(to: context.settings.places - result.mostLacking)
         }
         if result.outlook.isTooWeak {
             let text =
@@ -51,26 +61,31 @@ struct BackupProtection: Sendable {
         let survey = try await RestoreSurvey(context, without: unconfirmed, since: head)
         let census = try await survey.census(of: snapshot)
         let facts = survey.facts(content: census.content, index: census.manifest)
+        let below = try await belowQuorum(snapshot, head)
         return Result(
-            chunksBelowQuorum: try await belowQuorum(snapshot, head),
+            chunksBelowQuorum: below.count, mostLacking: below.mostLacking,
             outlook: RestoreOutlook(facts, wanting: context.settings),
             offlineHolders: survey.counter.holders.offline.intersection(try await context.holdingNodes()))
     }
 
     /// How many chunks that the snapshot, or the way to it, needs are on too few nodes. What others lost is no fault of this one.
-    private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> Int {
-        guard context.settings.owedByPeers > 0 else { return 0 }
-        guard try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty else { return 0 }
+    private func belowQuorum(_ snapshot: Snapshot, _ head: HeadRecord) async throws -> (count: Int, mostLacking: Int) {
+        guard context.settings.owedByPeers > 0 else { return (0, 0) }
+        guard try await !context.catalog.chunksBelowQuorum(after: nil, limit: 1).isEmpty else { return (0, 0) }
         var wanted = WantedChunks(context)
         try await wanted.add(snapshot)
         try await wanted.add(head)
-        var count = 0
+        var (count, mostLacking) = (0, 0)
         for try await page in context.catalog.pagesBelowQuorum(of: 256) {
             // Content that a set without members shares with another set is owed to that one.
             let own = page.filter { context.settings.reach.includesMembers || $0.purpose == .metadata }
-            count += try await context.catalog.numbers(of: own.map(\.id)).values.count { wanted.contains($0) }
+            let numbers = try await context.catalog.numbers(of: own.map(\.id))
+            for chunk in own where numbers[chunk.id].map(wanted.contains) == true {
+                count += 1
+                mostLacking = max(mostLacking, chunk.quorum - chunk.liveReplicas)
+            }
         }
-        return count
+        return (count, mostLacking)
     }
 
     /// A run that was interrupted leaves chunks on fewer nodes than wanted, and this one found them known.

@@ -39,6 +39,7 @@ extension TreeWalk {
             add(file, size, content)
             return nil
         }
+        let bytesBefore = progress.value.bytes
         do {
             let content = size <= context.settings.chunkSizes.bundled ? await small() : nil
             let (taken, isDatabase) = try await take(file, content)
@@ -46,18 +47,27 @@ extension TreeWalk {
             add(file, taken)
             return isDatabase
         } catch let error as TreeError {
+            discardBytes(after: bytesBefore)
             if exceptions.streams.contains(system), let content = try await storedContent(of: file) {
                 keep(content, of: file, "\(error.description); the snapshot has the last good dump")
                 return false
             }
-            progress.update { $0.countedBytes -= size }
-            // Programs delete their temporary files all the time.
-            if error.kind == .vanished, !named.contains(system), await intake.tree.isGone(system) {
-                progress.update { $0.files -= 1 }
-            } else {
-                report(system, error.description)
+            progress.update {
+                $0.files -= 1
+                $0.countedBytes -= size
             }
+            // Programs delete their temporary files all the time.
+            if error.kind == .vanished, !named.contains(system), await intake.tree.isGone(system) { return false }
+            report(system, error.description)
             return false
+        }
+    }
+
+    /// Takes a failed read out of the snapshot's size. It may be uploaded already, so it stays in the total of the work.
+    private func discardBytes(after kept: Int64) {
+        progress.update {
+            $0.countedBytes += $0.bytes - kept
+            $0.bytes = kept
         }
     }
 
@@ -130,6 +140,7 @@ extension TreeWalk {
             let earlier = trusted.map {
                 FileIntake.EarlierDatabase(segments: $0, pages: PageHashes(encoded: pages))
             }
+            let bytesBefore = progress.value.bytes
             do {
                 return (
                     try await intake.database(
@@ -137,6 +148,7 @@ extension TreeWalk {
                     true
                 )
             } catch let error as DatabaseCopyError {
+                discardBytes(after: bytesBefore)
                 if let segments, !pages.isEmpty {
                     keep(
                         EarlierContent(segments), of: file,

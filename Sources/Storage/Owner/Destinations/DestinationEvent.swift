@@ -63,6 +63,10 @@ package enum DestinationEvent: Sendable {
     case vanished
     /// Nothing came of asking it for the replicas that were declared lost, so it is left alone until then.
     case excused(until: Duration)
+    /// It has gone back to an earlier state, and the replicas that it has received since are suspect.
+    case reverted
+    /// None of its replicas is suspect any more.
+    case settled
     /// It is leaving, and was searched for chunks that the catalog does not list.
     case swept
     /// It was removed from the network, or declared lost by the user.

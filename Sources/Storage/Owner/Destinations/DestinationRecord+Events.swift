@@ -62,6 +62,8 @@ extension DestinationRecord {
             }
         case .vanished: hasVanished = true
         case .excused(let end): excusedUntil = end
+        case .reverted: isReverted = true
+        case .settled: isReverted = false
         case .swept: wasSwept = true
         case .removed: removedAt = now
         case .recovery(let wait): recovery = wait

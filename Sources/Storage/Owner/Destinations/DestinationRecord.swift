@@ -41,6 +41,8 @@ package struct DestinationRecord: Sendable, Equatable {
     var greeting: GreetingRecord?
     /// It was greeted since the history was last compared with it, so it may have started with older data.
     var mayHaveRestarted = false
+    /// It has gone back to an earlier state, and the next backup must find out what it has lost.
+    var isReverted = false
     /// Routine checks that the catalog does not have yet. Writing each would keep this machine's disk from sleeping.
     package internal(set) var sighting: KnownNode?
     var unsavedReliability: NodeRecord?
@@ -85,7 +87,7 @@ package struct DestinationRecord: Sendable, Equatable {
     }
 
     /// Why it is in its state, and what to do; nil if nothing is known beyond the state.
-    package var cause: Failure? { decisive.cause ?? reportedStore.fault.map { Failure(.failed, $0.text) } }
+    package var cause: Failure? { decisive.cause ?? reportedStore.faultText.map { Failure(.failed, $0) } }
     package var since: Timestamp? { decisive.since?.timestamp }
 
     private var decisive: (cause: Failure?, since: DestinationTime?) {

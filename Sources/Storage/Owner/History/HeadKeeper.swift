@@ -12,8 +12,6 @@ package struct HeadCopies: Sendable, Equatable {
     package var refused: Set<NodeID> = []
     /// A node keeps a head of this owner that its history does not contain.
     package var rival: HeadMark?
-    /// A node kept an older head than it had acknowledged, and some of its copies are suspect now.
-    package var hasFoundReverted = false
 }
 
 /// The catalog head and where it lives: on the holders, so that the recovery words and a broker are enough to find it.
@@ -81,6 +79,7 @@ package struct HeadKeeper: Sendable {
         let summary = try await context.catalog.summary()
         let history = try await context.historyChunks().map(\.id)
         let replicas = try await context.catalog.replicas(of: history)
+        let snapshots = try await context.catalog.snapshots()
         let acknowledged = sparesDisks ? try await context.headsAtStores() : [:]
         let kept = try await stores.concurrently { store -> NodeID? in
             if store.store.site.isDisk, acknowledged[store.id] == head.sequence { return store.id }
@@ -94,10 +93,11 @@ package struct HeadKeeper: Sendable {
             // Its old head and its old key belong together, so the key changes last.
             guard case .kept = part, (try? await store.attached?.seal(for: context.keys)) != nil else { return nil }
             try await context.catalog.noteHead(head.sequence, keptBy: [store.id], notBy: [])
+            let hasSnapshot = !snapshots.going(to: store.id).isEmpty
             try await context.note(about: store.id) { record in
                 record.owner = context.keys.headKey
                 record.keepsOldSnapshots = false
-                if isComplete { record.currentAt = context.time.now }
+                if isComplete { record.noteCaughtUp(at: context.time.now, hasSnapshot: hasSnapshot) }
             }
             return store.id
         }
@@ -133,7 +133,7 @@ package struct HeadKeeper: Sendable {
     private static let nobodyPatience: Duration = .seconds(30)
 
     private enum Part: Sendable {
-        case kept(NodeID, wasReverted: Bool)
+        case kept(NodeID)
         case refused(NodeID)
         case rival(HeadMark)
         case silent
@@ -154,9 +154,7 @@ package struct HeadKeeper: Sendable {
             while open > 0, let part = try await group.next() {
                 open -= 1
                 switch part {
-                case .kept(let node, let wasReverted):
-                    done.kept.insert(node)
-                    done.hasFoundReverted = done.hasFoundReverted || wasReverted
+                case .kept(let node): done.kept.insert(node)
                 case .refused(let node): done.refused.insert(node)
                 case .rival(let mark): done.rival = mark
                 case .silent: break
@@ -194,7 +192,8 @@ package struct HeadKeeper: Sendable {
             }
             // The new head is about to erase the evidence.
             if let old = kept?.head, old.sequence < min(acknowledged, head.sequence), !wasReverted {
-                wasReverted = try await StoreCheck(context).suspect(reverted: node, to: old)
+                try await StoreCheck(context).suspect(reverted: node, to: old)
+                wasReverted = true
             }
             let held = kept.map { HeadMark(sequence: $0.head.sequence, hash: SHA256.hash($0.bytes)) }
             let isOther = held != nil && held != head.mark
@@ -205,7 +204,7 @@ package struct HeadKeeper: Sendable {
             }
             let covered = isOther ? try await covered(by: newer) : []
             switch HeadPutRule.next(after: held, put: head.mark, named: named, history: history, covered: covered) {
-            case .kept: return .kept(node, wasReverted: wasReverted)
+            case .kept: return .kept(node)
             case .refused: return .refused(node)
             case .rival(let mark): return .rival(mark)
             case .again(let hash): named.append(hash)

@@ -35,8 +35,6 @@ package actor HistoryGuard {
     private var hasAsked = false
     /// Read before anybody is asked, so that a head which is put meanwhile makes no answer look old.
     private var acknowledged: [NodeID: UInt64]?
-    /// A holder has lost a head that it had acknowledged, and some of its copies are suspect now.
-    package private(set) var hasFoundReverted = false
 
     /// - Parameters:
     ///   - storePatience: how long own stores are waited for, leaving out those that are busy already. If it is not
@@ -107,10 +105,8 @@ package actor HistoryGuard {
                 continue
             }
             // The listing of an own store tells exactly what it has lost.
-            if context.destinations[node].kind.isJudgedBySilence,
+            if context.destinations[node].kind.isJudgedBySilence {
                 try await StoreCheck(context).suspect(reverted: node, to: head)
-            {
-                hasFoundReverted = true
             }
             try await context.catalog.noteHead(sequence, keptBy: [], notBy: [node])
         }

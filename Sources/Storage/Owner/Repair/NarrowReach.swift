@@ -29,10 +29,13 @@ package struct NarrowReach: Sendable {
         return narrowed
     }
 
-    /// Gives the chunks the reach that follows from a plan, and releases nothing. No backup may be under way.
-    package func apply(_ plan: [SnapshotID: Reach]) async throws { try await SettleReach(context).narrow(by: plan) }
+    /// Gives the chunks the reach that follows from a plan, and releases nothing.
+    /// - Parameter running: by series, the reaches of the backups that are between two slices.
+    package func apply(_ plan: [SnapshotID: Reach], besides running: [String: Reach]) async throws {
+        try await SettleReach(context).narrow(by: plan, besides: running)
+    }
 
-    private struct Places {
+    struct Places {
         var stores: Set<NodeID> = []
         var hasMembers = false
 
@@ -47,7 +50,7 @@ package struct NarrowReach: Sendable {
     }
 
     /// A replica that was lost counts too: it is repaired, and does not end the protection of its snapshot.
-    private func places(having chunks: [ChunkID]) async throws -> Places {
+    func places(having chunks: [ChunkID]) async throws -> Places {
         let storeIDs = context.stores.ids
         var places = places(in: .everywhere)
         for page in chunks.pages(of: 256) {

@@ -19,10 +19,15 @@ package struct DumpSource: Sendable, Equatable {
         let schemes: [Substring: Server] = [
             "postgresql:": .postgresql, "postgres:": .postgresql, "mariadb:": .mariadb, "mysql:": .mariadb,
         ]
+        // First, because a password may contain any of the separators.
+        if let start = text.firstIndex(of: "/"), let end = text.lastIndex(of: "@"), start < end,
+            text[start..<end].contains(":")
+        {
+            throw InputProblem("must not contain the password; save that with `quloud sets password`")
+        }
         guard parts.count == 4, parts[1].isEmpty, let server = schemes[parts[0]] else { throw form }
         let login = parts[2].split(separator: "@", omittingEmptySubsequences: false)
         guard login.count == 2 else { throw form }
-        guard !login[0].contains(":") else { throw InputProblem("must not contain the password") }
         var (host, port) = (login[1], server == .postgresql ? 5432 : 3306)
         if let colon = host.lastIndex(of: ":"), !host[colon...].contains("]") {
             guard let number = String(host[colon...].dropFirst()).digitsValue, (1...65535).contains(number) else {

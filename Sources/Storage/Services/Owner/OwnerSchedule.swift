@@ -297,17 +297,13 @@ package actor OwnerSchedule {
 
     /// A failure has been logged, and the set's record decides when it is tried again.
     private func backUp(_ set: BackupSet) async {
-        do {
-            try await operations.run(RunningOperation("backup", of: set.name, from: .schedule, canPause: true)) {
-                let owner = self.owner
-                guard let set = owner.sets.current(set) else { return }
-                _ = try await owner.backUp(set, forcesReading: false, label: "") { event in
-                    guard case .note(let note) = event, let event = note.event else { return }
-                    owner.logger.noting(Note(event, subject: note.subject, note.text))
-                }
+        try? await operations.run(RunningOperation("backup", of: set.name, from: .schedule, canPause: true)) {
+            let owner = self.owner
+            guard let set = owner.sets.current(set) else { return }
+            _ = try await owner.backUp(set, forcesReading: false, label: "") { event in
+                guard case .note(let note) = event, let event = note.event else { return }
+                owner.logger.noting(Note(event, subject: note.subject, note.text))
             }
-        } catch {
-            if error as? Failure == .cancelled { owner.sets.skip(set, at: context.time.now) }
         }
     }
 

@@ -15,6 +15,10 @@ extension OwnerService {
         let tree = source ?? task.view(of: tree)
         // The backup will not store again what the catalog says is there.
         await self.context.stores.checkDisks.value()
+        let reach = (settings ?? self.context.settings).reach
+        try await self.context.stores.awaitOpening.value { [context = self.context] in
+            reach.includes(store: $0) && context.hasNowhereToStore(reach)
+        }
         let context = await workContext(with: settings)
 
         var task = task
@@ -28,6 +32,8 @@ extension OwnerService {
                     [task] observer, turn in
                     // A source may have answered while this backup waited for its turn.
                     if task.isRereadable { try await requireRestored(task.series) }
+                    sets.runningReaches.update { $0[task.series.key] = context.settings.reach }
+                    defer { sets.runningReaches.update { $0[task.series.key] = nil } }
                     return try await history.watching {
                         try await Backup(context, tree: tree, turn: turn, stop: stop, observer: observer).run(task)
                     }

@@ -37,7 +37,7 @@ extension OwnerService {
     private func applyPolicies(_ observer: @escaping Observer) async throws -> Bool {
         var hasForgotten = false
         do {
-            for set in sets.all where !set.keep.isEmpty {
+            for set in sets.all where !set.keep.isEmpty && !sources.isUndecided.value(set.name) {
                 guard try await !forgetByRule(of: set, isDry: true, observer: observer).gone.isEmpty else { continue }
                 let newest = try await recoverability().backups.filter { $0.kind == .set && $0.name == set.name }
                 guard !newest.isEmpty, newest.allSatisfy(\.isProtected) else { continue }
@@ -63,7 +63,7 @@ extension OwnerService {
 
     /// For a prune that the user has asked to make room in this store.
     func giveUpOldSnapshots(in store: KnownStore, _ observer: @escaping Observer) async throws {
-        _ = try await freeSpace(in: [store], sparesSnapshot: false, observer)
+        try await freeSpaceOnRequest(in: store, sparesSnapshot: false, observer)
         try await fillStores(observer)
     }
 
@@ -90,38 +90,66 @@ extension OwnerService {
     }
 
     /// Returns whether any space was freed. A failure is reported, and does not hide that the store is full.
-    /// - Parameter sparesSnapshot: leaves a store as it is if it would have no whole snapshot afterwards.
     func freeSpace(
-        in stores: [KnownStore], for retried: RetriedWork? = nil, sparesSnapshot: Bool = true,
-        _ observer: @escaping Observer
+        in stores: [KnownStore], for retried: RetriedWork? = nil, _ observer: @escaping Observer
     ) async throws -> Bool {
         guard !stores.isEmpty else { return false }
         try await awaitCatalogCheck(observer)
-        let context = await workContext()
         do {
-            return try await taking(.pruning, observer) { observer in
-                let running = turnstile.subjects(of: .backup)
-                let prune = try await history.watching {
-                    try await StorePrune(context, running: running, retried: retried)
-                }
-                var hasFreed = false
-                for store in stores {
-                    let keepsOld = sparesSnapshot ? try await !prune.sparesSnapshot(at: store.id) : false
-                    try await context.note(keepsOldSnapshots: keepsOld, in: store.id)
-                    if keepsOld {
-                        if try await emptyTrash(of: store) > 0 { hasFreed = true }
-                    } else if try await freeSpace(in: store, by: prune, context, observer) {
-                        hasFreed = true
-                    }
-                }
-                return hasFreed
-            }
+            return try await deleteUnneeded(in: stores, for: retried, sparesSnapshot: true, observer)
         } catch {
             try Task.checkCancellation()
             let names = stores.map(\.store.name).joined(separator: ", ")
             observer(
                 .note(Note(.ownStoreFailed, subject: "store \(names)", "cannot free space: \(explain(error).message)")))
             return false
+        }
+    }
+
+    /// For a command whose purpose is to free space, and which therefore fails if that does.
+    /// - Parameter forgotten: how many snapshots the command has already forgotten.
+    func freeSpaceOnRequest(
+        in store: KnownStore, sparesSnapshot: Bool, forgotten: Int = 0, _ observer: @escaping Observer
+    ) async throws {
+        try await awaitCatalogCheck(observer)
+        do {
+            _ = try await deleteUnneeded(in: [store], for: nil, sparesSnapshot: sparesSnapshot, observer)
+        } catch {
+            try Task.checkCancellation()
+            let name = store.store.name
+            let done = forgotten > 0 ? "forgot \(Wording.count(forgotten, "snapshot")), but " : ""
+            throw Failure(
+                forgotten > 0 ? .partly : .failed,
+                "\(done)cannot free space in store \(name): \(explain(error).message)",
+                hint: "once that is fixed, `quloud stores room \(Wording.argument(name))` shows what is left to free")
+        }
+        guard let why = try await store.holder?.context.archivalOfDeadBlobs() else { return }
+        throw Failure(
+            .partly,
+            "some unneeded data stays in store \(store.store.name), in objects that also have needed data: \(why)",
+            hint: "remove the lifecycle rule that archives objects; once they can be read, run "
+                + "`quloud stores room \(Wording.argument(store.store.name)) unneeded`")
+    }
+
+    /// - Parameter sparesSnapshot: leaves a store as it is if it would have no whole snapshot afterwards.
+    private func deleteUnneeded(
+        in stores: [KnownStore], for retried: RetriedWork?, sparesSnapshot: Bool, _ observer: @escaping Observer
+    ) async throws -> Bool {
+        let context = await workContext()
+        return try await taking(.pruning, observer) { observer in
+            let running = turnstile.subjects(of: .backup)
+            let prune = try await history.watching { try await StorePrune(context, running: running, retried: retried) }
+            var hasFreed = false
+            for store in stores {
+                let keepsOld = sparesSnapshot ? try await !prune.sparesSnapshot(at: store.id) : false
+                try await context.note(keepsOldSnapshots: keepsOld, in: store.id)
+                if keepsOld {
+                    if try await emptyTrash(of: store) > 0 { hasFreed = true }
+                } else if try await freeSpace(in: store, by: prune, context, observer) {
+                    hasFreed = true
+                }
+            }
+            return hasFreed
         }
     }
 

@@ -55,6 +55,16 @@ extension OwnerService {
         if context.stores.writable.isEmpty, try await Discovery(context).takers().isEmpty { return }
         try await writeHistory(.keep, observer: { _ in })
     }
+
+    /// The same, for work that nobody asked to write history.
+    package func saveSettings() async throws {
+        // A recovery may be a drill, and a new head would put the original machine behind.
+        let snapshots = try await context.catalog.snapshots()
+        guard try sources.restoreHold.value?.isUntouched(among: snapshots) != true else { return }
+        do { try await saveForRecovery() } catch is HistoryError {
+            // Status reports it, and nothing can be saved until it is resolved.
+        }
+    }
 }
 
 extension CustodyEntry {

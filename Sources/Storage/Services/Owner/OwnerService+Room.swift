@@ -91,7 +91,7 @@ extension OwnerService {
         } catch PruneError.headUnkept {
             // Holders that are offline must not keep the store full. A later prune frees their space.
         }
-        _ = try await freeSpace(in: [store], sparesSnapshot: sparesSnapshot, observer)
+        try await freeSpaceOnRequest(in: store, sparesSnapshot: sparesSnapshot, forgotten: forgotten, observer)
         try await fillStores(observer)
         return forgotten
     }

@@ -81,8 +81,7 @@ extension BackupRun {
         let command = report.commands.first(where: \.hasFailed).map {
             Failure(.partly, "the set's `after` command \($0.ending)", hint: "try the command by hand: \($0.command)")
         }
-        let isComplete = report.problems == 0 && report.isProtected && command == nil
-        self.init(isComplete ? .complete : .partial, at: start, because: command)
+        self.init(report.isComplete && command == nil ? .complete : .partial, at: start, because: command)
         (snapshot, files, bytes) = (report.snapshot, report.files, report.bytes)
         (addedBytes, problems) = (report.newSealedBytes, report.problems)
         let warnings = (report.warnings ?? []).prefix(5).map { $0.cause.text(path: $0.path.text, detail: $0.detail) }

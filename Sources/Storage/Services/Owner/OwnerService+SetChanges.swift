@@ -17,13 +17,17 @@ extension OwnerService {
             for former in Set(behind.map(\.notes.set)).subtracting([set.name]).sorted() {
                 try await moveRecords(from: former, to: set.name)
             }
-            self.sets.narrowedTo.update { $0[set.name] = nil }
+            try await context.catalog.keep(nil, as: .narrowing, of: set.name)
             try await widen(behind, to: set.reach, naming: set.name, observer)
             count += behind.count
         }
-        for set in sets ?? self.sets.all where self.sets.narrowedTo.value[set.name] != set.reach {
-            // A snapshot whose manifest is out of reach keeps its destinations, and must not hold up a backup.
-            do { count += try await narrow(set, observer) } catch is ChunkUnavailable {}
+        for set in sets ?? self.sets.all {
+            let retry = self.sets.narrowingRetries.value[set.name]
+            if let retry, retry.reach == set.reach, context.time.uptime < retry.uptime { continue }
+            do { count += try await narrow(set, observer) } catch is ChunkUnavailable {
+                // A snapshot whose manifest is out of reach keeps its destinations, and must not hold up a backup.
+                self.sets.narrowingRetries.update { $0[set.name] = (set.reach, context.time.uptime + .seconds(3600)) }
+            }
         }
         return count
     }
@@ -32,23 +36,27 @@ extension OwnerService {
         let wider = try await context.catalog.allSnapshots().filter {
             set.owns($0) && !set.reach.covers($0.notes.reach)
         }
-        // A running backup relies on the reach of the chunks that it has taken over, and may add a wider snapshot.
-        guard turnstile.subjects(of: .backup).isEmpty else { return 0 }
+        let record = try await context.observed(NarrowingRecord.self, of: set.name)
+        let new = wider.filter { record?.reach != set.reach || record?.snapshots.contains($0.id) != true }
+        var isProvisional = record?.isProvisional == true
+        let isSettlingDue = isProvisional && sets.runningReaches.value.isEmpty
+        guard !new.isEmpty || isSettlingDue else { return 0 }
         let narrowing = NarrowReach(context)
-        let plan = try await narrowing.plan(wider, keeping: set.reach)
-        if !plan.isEmpty {
-            let isApplied = try await taking(.pruning, observer) { _ in
-                guard turnstile.subjects(of: .backup).isEmpty else { return false }
-                try await narrowing.apply(plan)
-                return true
+        let plan = try await narrowing.plan(new, keeping: set.reach)
+        if !plan.isEmpty || isSettlingDue {
+            // Also between two slices of a backup, because that is when a repair would send the history.
+            isProvisional = try await taking(.pruning, observer) { _ in
+                let running = sets.runningReaches.value
+                try await narrowing.apply(plan, besides: running)
+                return !running.isEmpty
             }
-            guard isApplied else { return 0 }
         }
-        let groups = Dictionary(grouping: wider.filter { plan[$0.id] != nil }) { plan[$0.id] ?? .everywhere }
+        let groups = Dictionary(grouping: new.filter { plan[$0.id] != nil }) { plan[$0.id] ?? .everywhere }
         for (reach, group) in groups.sorted(by: { $0.key.tags.lexicographicallyPrecedes($1.key.tags) }) {
             try await annotate(group, observer: observer) { $0.reach = reach }
         }
-        sets.narrowedTo.update { $0[set.name] = set.reach }
+        try await context.keep(
+            NarrowingRecord(to: set.reach, snapshots: Set(wider.map(\.id)), isProvisional: isProvisional), of: set.name)
         return plan.count
     }
 
@@ -58,7 +66,19 @@ extension OwnerService {
             !$0.notes.reach.includes(store: new)
         }
         guard !behind.isEmpty else { return }
+        for set in sets.all { try await exemptFromNarrowing(behind, of: set) }
         try await widen(behind, to: .only(stores: [new], members: false), naming: nil, observer)
+    }
+
+    /// Narrowing would take the new store from them again, because it does not have them yet.
+    private func exemptFromNarrowing(_ snapshots: [Snapshot], of set: BackupSet) async throws {
+        let narrow = snapshots.filter { set.owns($0) && set.reach.covers($0.notes.reach) }.map(\.id)
+        guard !narrow.isEmpty else { return }
+        let record = try await context.observed(NarrowingRecord.self, of: set.name)
+        let done = record.flatMap { $0.reach == set.reach ? $0.snapshots : nil } ?? []
+        try await context.keep(
+            NarrowingRecord(to: set.reach, snapshots: done.union(narrow), isProvisional: record?.isProvisional == true),
+            of: set.name)
     }
 
     private func widen(
@@ -78,7 +98,7 @@ extension OwnerService {
     private func moveRecords(from old: String, to new: String) async throws {
         try sources.restoreHold.value?.rename(old, to: new)
         let catalog = context.catalog
-        for kind in [ObservationKind.source, .drill, .failure, .rebundling] {
+        for kind in [ObservationKind.source, .drill, .failure, .rebundling, .narrowing] {
             guard let record = try await catalog.observation(kind, of: old) else { continue }
             if try await catalog.observation(kind, of: new) == nil { try await catalog.keep(record, as: kind, of: new) }
             try await catalog.keep(nil, as: kind, of: old)

@@ -8,8 +8,7 @@ extension OwnerService {
     /// Backs up a set with everything that belongs to it: its commands, and forgetting what its rule does not keep.
     func backUp(_ set: BackupSet, forcesReading: Bool, label: String, emit: @escaping Emit) async throws -> BackupReport
     {
-        if context.policy.exportDisk != nil { try requireMembers(set.reach, of: set.name, to: "export it") }
-        return try await tellingOfBackup(set.name) {
+        try await tellingOfBackup(set.name) {
             try await run(set, forcesReading: forcesReading, label: label, emit: emit)
         }
     }
@@ -30,7 +29,7 @@ extension OwnerService {
                 }
                 let dump = before.map { DumpRun(startedAt: start, output: $0.output) }
                 var report = try await back(set, forcesReading: forcesReading, label: label, after: dump, emit: emit)
-                let result = report.isProtected && report.problems == 0 ? "protected" : "partly"
+                let result = report.isComplete ? "protected" : "partly"
                 let after = try await runAfter(set, result, snapshot: report.snapshot)
                 report.commands = [before, after].compactMap { $0 }
                 return report
@@ -75,6 +74,13 @@ extension OwnerService {
         guard context.policy.exportDisk == nil, report.spareHolders ?? 0 >= 0, report.isOnlyInStores != true,
             let set = sets.current(set)
         else { return report }
+        if !set.keep.isEmpty, sources.isUndecided.value(set.name) {
+            let text =
+                "the retention policy was not applied, because a recovery has found other settings for this set; "
+                + "see `quloud status`"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+            return report
+        }
         let gone = try await forgetByRule(of: set, observer: OperationEvent.observer(emit)).gone
         report.forgotten = gone.count
         report.forgottenSnapshots = gone.isEmpty ? nil : gone.map(SnapshotReport.init)

@@ -1,7 +1,7 @@
 import QuloudCore
 import QuloudOwner
 
-/// A backup commits its catalog head here first, and hands it out a moment later. In between, nothing could be recovered
+/// A new catalog head is committed here first, and handed out a moment later. In between, nothing could be recovered
 /// from any destination by the catalog's account, so status waits for that moment to pass instead of raising an alarm.
 extension OwnerService {
     private static let headPatience: Duration = .seconds(15)
@@ -21,8 +21,30 @@ extension OwnerService {
         }
     }
 
+    /// For the report of some work, which must not call a store behind because other work is just writing history.
+    func storeStatusesAfterWork() async throws -> [StoreStatus]? {
+        // A store that failed during the work is being opened again, and only that finds the cause.
+        let isOpening = context.stores.all.contains { $0.status.reachability.value == .opening }
+        if isOpening { await context.stores.lookAgain.value() }
+        let end = context.time.uptime + Self.headPatience
+        while true {
+            let wasWriting = isWritingHistory
+            let head = try await context.catalog.head()?.sequence
+            guard let statuses = try await storeStatuses() else { return nil }
+            let hasChanged = try await context.catalog.head()?.sequence != head
+            let isBehind = statuses.contains { !$0.isCurrent && !$0.isAway && !$0.isReadOnly && $0.problem == nil }
+            guard isBehind, wasWriting || isWritingHistory || hasChanged, context.time.uptime < end else {
+                return statuses
+            }
+            try await context.time.sleep(for: .milliseconds(200))
+        }
+    }
+
+    private var isWritingHistory: Bool { !turnstile.subjects(of: .history).isEmpty }
+
     private func isBeingHandedOut(_ head: HeadRecord) async throws -> Bool {
-        guard board.work.contains(where: { $0.kind == .backup }) || sets.all.contains(where: sets.isRunning),
+        let isBackingUp = board.work.contains { $0.kind == .backup } || sets.all.contains(where: sets.isRunning)
+        guard isBackingUp || isWritingHistory,
             let issued = try? CatalogHead.verified(head.bytes).issued,
             issued.isWithin(Self.headPatience, before: context.time.now)
         else { return false }

@@ -17,6 +17,7 @@ extension OwnerService {
     /// Whether it can be restored only after a disk has been plugged in. If it goes only to stores, that also holds
     /// once those have been away for too long.
     func needsDisk(for snapshot: Snapshot) async throws -> Bool {
+        try await awaitStore(of: snapshot)
         guard context.stores.all.contains(where: { $0.attached == nil }) else { return false }
         let survey = try await RestoreSurvey(context)
         let content = try await survey.census(of: snapshot).content
@@ -26,8 +27,17 @@ extension OwnerService {
         return RestoreOutlook(survey.facts(content: content), wanting: context.settings).needsDisk
     }
 
+    /// If it goes only to stores and none is open, waits for the first of those that are being opened.
+    private func awaitStore(of snapshot: Snapshot) async throws {
+        try await context.stores.awaitOpening.value { [stores = context.stores, reach = snapshot.notes.reach] id in
+            !reach.includesMembers && reach.includes(store: id)
+                && !stores.attached.contains { reach.includes(store: $0.id) }
+        }
+    }
+
     /// Refuses to read a snapshot whose files are all in stores that are away: each would take its time to fail.
     func requireStore(of snapshot: Snapshot) async throws {
+        try await awaitStore(of: snapshot)
         try requireStore()
         let stores = context.stores.all.filter { snapshot.notes.reach.includes(store: $0.id) }
         guard !snapshot.notes.reach.includesMembers, !stores.isEmpty, stores.allSatisfy({ $0.attached == nil }),

@@ -15,7 +15,7 @@ extension OwnerService {
         // No drill could ever replace the result for a set that has no snapshot left.
         let drilled = Set(try await newestOfEachSet().map(\.notes.set))
         let drills = try await context.catalog.drills().filter { drilled.contains($0.set) }
-        let summary = try await context.catalog.summary()
+        let (summary, unchecked) = try await summaryAndUnchecked()
         var status = OwnerStatus(
             summary: summary, snapshots: try await context.catalog.snapshots(),
             unlearnt: try await context.catalog.unlearnt().count,
@@ -52,7 +52,7 @@ extension OwnerService {
         status.stores = try await storeStatuses()
         if context.settings.isAlone { (status.isAlone, status.chunksBelowQuorum, status.pending) = (true, 0, 0) }
         status.awaitedSources = try await awaitedSources()
-        status.doubtLosses(try await uncheckedData())
+        status.doubtLosses(unchecked)
         status.copies = try await copies(in: status, without: unreachable)
         status.witnessing = try await witnessing()
         status.fullHolders = try await fullHolders()

@@ -32,15 +32,17 @@ extension OwnerService {
     }
 
     /// "saved snapshot 3f9c01ab52de: 12 files (6.00 KiB); too few copies so far; garden is offline"
-    private func describe(_ report: BackupReport) async -> String {
+    func describe(_ report: BackupReport) async -> String {
         let size = "\(Wording.count(report.files, "file")) (\(Wording.bytes(report.bytes)))"
         var parts = ["saved snapshot \(report.snapshot.prefix(12)): \(size)"]
         if report.problems > 0 { parts.append("incomplete, with \(Wording.count(report.problems, "problem"))") }
-        if report.isAlone == true {
-            parts.append(report.isProtected ? "everything is stored" : "not everything is stored yet")
-        } else {
-            parts.append(report.isProtected ? "all required replicas are stored" : "too few replicas so far")
+        let failed = (report.stores ?? []).failed
+        if !report.isProtected {
+            parts.append(report.isAlone == true ? "not everything is stored yet" : "too few replicas so far")
+        } else if failed.isEmpty {
+            parts.append(report.isAlone == true ? "everything is stored" : "all required replicas are stored")
         }
+        parts += failed.map { "store \($0.name) \($0.isFull ? "is full" : "has failed")" }
         let offline: [NodeID] = (report.offlineHolders ?? []).compactMap { NodeID(hex: $0) }
         if !report.isProtected, !offline.isEmpty {
             let name = await peerNaming()

@@ -3,25 +3,28 @@ import QuloudOwner
 
 /// "No answer" is not "no": what a recovery has not found counts as lost only after every source has been searched.
 extension OwnerService {
-    /// Nil if no chunk is unchecked.
-    func uncheckedData() async throws -> UncheckedData? {
-        guard let unsearched = try await UnsearchedSources(context) else { return nil }
+    /// The catalog's counts, and how many of its chunks without a replica are unchecked; nil if none is.
+    /// The sources are read first. Read later, they would no longer excuse what a search has found in between.
+    func summaryAndUnchecked() async throws -> (summary: CatalogSummary, unchecked: UncheckedData?) {
+        let unsearched = try await UnsearchedSources(context)
         let summary = try await context.catalog.summary()
+        guard let unsearched else { return (summary, nil) }
         let count = unsearched.excusesAll ? summary.chunksWithoutReplica : try await count(unsearched, in: summary)
-        return count == 0 ? nil : UncheckedData(chunks: count, places: unsearched.sources.map(\.name))
+        return (summary, count == 0 ? nil : UncheckedData(chunks: count, places: unsearched.sources.map(\.name)))
     }
 
     /// The chunks without a replica that no unsearched source may have.
     func lostChunkCount() async throws -> Int {
-        let unchecked = try await uncheckedData()?.chunks ?? 0
-        return max(0, try await context.catalog.summary().chunksWithoutReplica - unchecked)
+        let (summary, unchecked) = try await summaryAndUnchecked()
+        return max(0, summary.chunksWithoutReplica - (unchecked?.chunks ?? 0))
     }
 
     /// Whether some of the newest backups lack data only because a source was not searched. A drill would call it lost.
     func hasUncheckedBackups() async throws -> Bool {
         guard let unsearched = try await UnsearchedSources(context) else { return false }
         if !unsearched.excusesAll {
-            guard try await uncheckedData() != nil, try await lostChunkCount() == 0 else { return false }
+            let (summary, unchecked) = try await summaryAndUnchecked()
+            guard let unchecked, unchecked.chunks >= summary.chunksWithoutReplica else { return false }
         }
         return try await recoverability().backups.contains { $0.storedSpareHolders < 0 }
     }

@@ -49,9 +49,8 @@ struct SeriesRecords {
 
     /// A scheduled set is late by its schedule instead.
     private static func expectsMore(after newest: Snapshot, hasHabit: Bool, _ owner: OwnerService) -> Bool {
-        guard !newest.isOfProgram, newest.notes.importMark == nil, !owner.context.settings.readsOnly else {
-            return false
-        }
+        let isBackup = !newest.isOfProgram || newest.isOfUpload
+        guard isBackup, newest.notes.importMark == nil, !owner.context.settings.readsOnly else { return false }
         guard !newest.notes.set.isEmpty else { return hasHabit }
         return owner.sets.all.contains { $0.name == newest.notes.set && $0.schedule == nil }
     }

@@ -113,6 +113,13 @@ extension ManifestAnnex.Problem {
 }
 
 extension OwnerService {
+    /// A list from an outdated catalog would pass for all that there is.
+    func warnIfOutdated(emit: Emit) async throws {
+        guard let problem = try await historyProblem() else { return }
+        let text = "newer snapshots may be missing here: \(problem); `quloud status` says what to do"
+        emit(.note(NoteReport(isWarning: true, text: text)))
+    }
+
     /// True in doubt. Of a series that backs up a folder above the path, it looks into the first and the last snapshot.
     fileprivate func hasSaved(_ path: TreePath, before snapshot: Snapshot) async throws -> Bool {
         let earlier = try await context.catalog.snapshots().prefix { $0.id != snapshot.id }

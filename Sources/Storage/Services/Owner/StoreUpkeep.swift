@@ -14,11 +14,14 @@ actor StoreUpkeep {
         let context = owner.context
         let stores = context.stores.writable
         guard !stores.isEmpty else { return false }
+        // Read first, so that a snapshot which is made meanwhile does not pass for one that the stores have.
+        let snapshots = stores.contains { $0.record.currentAt == nil } ? try await context.catalog.snapshots() : []
         let current = try await owner.currentStores()
         let ahead = try await owner.storesAhead().map(\.id)
         // Only in memory, so that the disks may sleep. It is saved when the store goes.
         for store in stores where current.contains(store.id) && !ahead.contains(store.id) {
-            context.stores.change(store.id) { $0.record.currentAt = context.time.now }
+            let hasSnapshot = !snapshots.going(to: store.id).isEmpty
+            context.stores.change(store.id) { $0.record.noteCaughtUp(at: context.time.now, hasSnapshot: hasSnapshot) }
         }
         let holders = context.stores.attached.compactMap(\.attached)
         let hasNew = holders.contains { new in !lastHolders.contains { $0 === new } }

@@ -78,7 +78,15 @@ package struct LeftOutHolders: Codable, Sendable, Equatable {
     package init(problem: String, hint: String) { (self.problem, self.hint) = (problem, hint) }
 }
 
+extension [StoreStatus] {
+    /// The stores that could not be used. One that is away is no failure.
+    package var failed: [StoreStatus] { filter { $0.problem != nil && !$0.isReadOnly } }
+}
+
 extension BackupReport {
+    /// Every file was saved, and no destination failed. Whatever tells of a backup's success goes by this.
+    var isComplete: Bool { problems == 0 && isProtected && (stores ?? []).failed.isEmpty }
+
     init(_ result: BackupResult, summary: CatalogSummary, settings: OwnerSettings, took: Duration) {
         let progress = result.progress
         self.init(
@@ -94,6 +102,10 @@ extension BackupReport {
             isProtected: result.isProtected, unproved: summary.replicas.unproved, seconds: took.inSeconds)
         spareHolders = result.outlook.spareHolders
         peerProblem = result.placement.peerProblem
+        // The backup's last step has uploaded what the holders missed at first.
+        if result.isProtected, result.chunksBelowQuorum == 0 {
+            (fewestReplicas, peerProblem) = (max(fewestReplicas, quorum), nil)
+        }
         if result.outlook.isOnlyInStores { isOnlyInStores = true }
         if settings.isStoresOnly {
             (isAlone, isInPieces) = (true, false)

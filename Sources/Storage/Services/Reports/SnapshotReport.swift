@@ -78,6 +78,7 @@ extension [SnapshotReport] {
             .usage,
             "an earlier set named \(name) has left snapshots that go only to some destinations, and the new set would "
                 + "send them everywhere; nothing was changed",
-            hint: "choose another name, or name the destinations with --to, which may be @everywhere")
+            hint: "choose another name, or choose the destinations: with --to, which may be @everywhere, or by "
+                + "clicking them in the web UI")
     }
 }

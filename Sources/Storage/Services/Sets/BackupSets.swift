@@ -9,7 +9,6 @@ package final class BackupSets: Sendable {
         var failures = 0
         var lastFailure: Timestamp?
         var problem: String?
-        var skippedAt: Timestamp?
         /// When its last backup succeeded, by this machine's clock.
         var finishedAt: Timestamp?
         /// Its last backup failed, or was paused or cancelled.
@@ -33,8 +32,11 @@ package final class BackupSets: Sendable {
     let sources: SetSources
     let afterCommands: AfterCommands
     let failedFiles: FailedFiles
-    /// By set, the reach that its earlier snapshots were narrowed to. Finding that out again reads their manifests.
-    let narrowedTo = Latest<[String: Reach]>([:])
+    private let cancelled: CancelledBackups
+    /// By set, when to try again to narrow its snapshots to that reach, after a manifest was out of reach.
+    let narrowingRetries = Latest<[String: (reach: Reach, uptime: Duration)]>([:])
+    /// By series, the reach of the backup that is under way.
+    let runningReaches = Latest<[String: Reach]>([:])
     private let records = Mutex<[String: Record]>([:])
     /// The uptime at which the scheduler was last given the sets.
     private let scheduledAt = Mutex<Duration?>(nil)
@@ -46,8 +48,10 @@ package final class BackupSets: Sendable {
 
     package init(
         _ all: [BackupSet], commands: any CommandRunner, afterCommands: AfterCommands = AfterCommands(),
-        failedFiles: FailedFiles = FailedFiles(), sources: SetSources = SetSources()
+        failedFiles: FailedFiles = FailedFiles(), sources: SetSources = SetSources(),
+        cancelled: CancelledBackups = CancelledBackups()
     ) {
+        self.cancelled = cancelled
         self.sources = sources
         self.failedFiles = failedFiles
         self.afterCommands = afterCommands
@@ -98,8 +102,8 @@ package final class BackupSets: Sendable {
     }
 
     /// Its schedule goes on as if it had been backed up now.
-    func skip(_ set: BackupSet, at now: Timestamp) {
-        records.withLock { $0[set.name, default: Record()].skippedAt = now }
+    func skip(_ name: String, at now: Timestamp) {
+        if all.contains(where: { $0.name == name }) { cancelled.add(name, at: now) }
     }
 
     package func named(_ name: String) throws(Failure) -> BackupSet {
@@ -183,7 +187,7 @@ package final class BackupSets: Sendable {
         // If even a new snapshot is dated in the future, the set must not be backed up without end.
         let finished = made?.ifPast(at: now) == nil && made != nil ? record.finishedAt : nil
         let newest =
-            [made, finished, record.skippedAt].compactMap(\.self).filter { $0.ifPast(at: now) != nil }.max() ?? made
+            [made, finished, cancelled[set.name]].compactMap(\.self).filter { $0.ifPast(at: now) != nil }.max() ?? made
         return DueRule(newest: newest, failures: record.failures, lastFailure: record.lastFailure).next(
             schedule, now: now)
     }

@@ -1,7 +1,7 @@
 /// What an owner has observed of a series, and must not forget when its node restarts.
 package enum ObservationKind: String, Sendable, CaseIterable {
     case source, drill, failure, unfinished, fileProgress, fullAudit, store, recovery, loss, check, rehearsal
-    case savedFiles, rebundling
+    case savedFiles, rebundling, narrowing
     /// These two say nothing but their subject: the head key of a phrase, and the node id of a disk from `export`.
     case replacedPhrase, exportDisk
 }

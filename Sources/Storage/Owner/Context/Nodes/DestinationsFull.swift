@@ -8,6 +8,8 @@ package struct SpaceShortage: Sendable, Equatable {
     package var limit: SpaceLimit?
     /// A holder whose store does not work announces no space either.
     package var trouble: String?
+    /// Its store cannot be read either, so freeing space would not help.
+    package var isUnusable = false
     /// Pruned data that it still stores, so that another prune would free nothing.
     package var prunedBytes: Int64?
     /// An own disk that other programs need too.
@@ -70,12 +72,12 @@ package struct SpaceShortage: Sendable, Equatable {
         }
     }
 
+    /// Always every step: snapshots, unfinished uploads and pruned data can each take the space, and often all do.
     private var freeingAtMember: String {
-        guard let prunedBytes else {
-            return "back up less, and drop unfinished uploads with `quloud prune --unfinished`"
-        }
-        return "have them run `quloud holdings unlock NAME`, since the deletion lock keeps "
-            + "\(Wording.bytes(prunedBytes)) of pruned data there"
+        let locked = prunedBytes.map { ", as it does for \(Wording.bytes($0)) now" } ?? ""
+        return "back up less: removing a file frees nothing until you forget the snapshots that have it "
+            + "(`quloud forget SNAPSHOT`) and run `quloud prune --unfinished`; unless they run "
+            + "`quloud holdings unlock NAME` before that prune, the deletion lock keeps the space for weeks\(locked)"
     }
 
     private var forgetting: String {
@@ -103,7 +105,7 @@ extension StoreState {
     /// Completes "NAME is"; nil while the store works.
     var trouble: String? {
         guard condition != .working else { return nil }
-        return (condition == .readOnly ? "read-only" : "unusable") + (fault.map { ": \($0.text)" } ?? "")
+        return (condition == .readOnly ? "read-only" : "unusable") + (faultText.map { ": \($0)" } ?? "")
     }
 }
 
@@ -184,6 +186,7 @@ package struct DestinationsFull: PeerError, Sendable, Equatable {
             labels[node] = context.stores[node]?.store.name ?? context.destinations[node].label
             shortages[node] = try await context.shortage(at: node, limit: profiles[node]?.store.limit)
             shortages[node]?.trouble = profiles[node]?.store.trouble
+            shortages[node]?.isUnusable = profiles[node]?.store.condition == .unusable
         }
         (self.labels, self.shortages) = (labels, shortages)
     }

@@ -37,10 +37,11 @@ struct StoreCheck: Sendable {
     }
 
     /// A holder that shows an older head than it acknowledged has gone back in time, as a reverted virtual machine does.
-    /// It has lost whatever it received since. Returns whether that is anything.
-    func suspect(reverted node: NodeID, to head: CatalogHead?) async throws(CatalogError) -> Bool {
+    /// It has lost whatever it received since.
+    func suspect(reverted node: NodeID, to head: CatalogHead?) async throws(CatalogError) {
         let since = head?.issued.advanced(by: .zero - Limits.clockSkew) ?? Timestamp(milliseconds: .min)
-        return try await suspect(node) { $0.since >= since } > 0
+        try await suspect(node) { $0.since >= since }
+        context.destinations.apply(.reverted, to: node)
     }
 
     /// These copies protect nothing until their holder proves them, which is due at once.

@@ -25,7 +25,8 @@ extension OwnerContext {
         return records
     }
 
-    func observed<Record: Observation>(_: Record.Type, of subject: String) async throws(CatalogError) -> Record? {
+    package func observed<Record: Observation>(_: Record.Type, of subject: String) async throws(CatalogError) -> Record?
+    {
         guard let bytes = try await catalog.observation(Record.kind, of: subject) else { return nil }
         return try Record(bytes, of: subject)
     }

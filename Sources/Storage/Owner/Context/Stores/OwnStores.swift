@@ -42,12 +42,17 @@ package struct KnownStore: Sendable {
 
     package var isAway: Bool { status.state == .away }
 
+    /// It is not open, and nothing has been found wrong with it yet.
+    package var isBeingOpened: Bool {
+        attached == nil && [.unchecked, .opening, .busy].contains(status.reachability.value)
+    }
+
     /// Whether it has gone without catching up for longer than is normal.
     package func isOverdue(at now: Timestamp) -> Bool { now > dueAt(now) }
 
     /// By when it has to have caught up again. If it is not known when it last did, that time has passed.
     package func dueAt(_ now: Timestamp) -> Timestamp {
-        let current = record.currentAt ?? record.addedAt
+        let current = record.currentAt ?? record.unneededAt ?? record.addedAt
         return current.ifPast(at: now) == nil
             ? now.advanced(by: .zero - Limits.clockSkew) : current.advanced(by: store.awayMax)
     }
@@ -83,6 +88,9 @@ package final class OwnStores: Sendable {
     package let known = Latest<[KnownStore]>([])
     /// Looks for stores that have come, and returns once those are open.
     package let lookAgain = Latest<@Sendable () async -> Void>({})
+    /// For work that would fail without certain stores: waits while one of them is being opened, however slowly.
+    /// `lookAgain` does not, if the node has any other destination.
+    package let awaitOpening = Latest<@Sendable (_ isNeeded: @Sendable (NodeID) -> Bool) async throws -> Void>({ _ in })
     /// Spot-checks the open disks, and returns once those that have lost something are compared with the catalog.
     package let checkDisks = Latest<@Sendable () async -> Void>({})
     /// Notes which of the open disks also have the files of a new snapshot.

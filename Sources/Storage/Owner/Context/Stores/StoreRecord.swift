@@ -8,8 +8,10 @@ package struct StoreRecord: Observation, Equatable {
     /// When it was first configured on this machine.
     package var addedAt: Timestamp
     package var seenAt: Timestamp?
-    /// When it last had the newest head, and all data that could be had.
+    /// When it last had the newest head, and all data that could be had. Nil until that included a snapshot.
     package var currentAt: Timestamp?
+    /// When it last lacked nothing because no snapshot had gone to it yet.
+    package var unneededAt: Timestamp?
     /// Whose recovery phrase opens it.
     package var owner: HeadKey?
     /// Chunks that the last catch-up could get from nowhere.
@@ -45,6 +47,11 @@ package struct StoreRecord: Observation, Equatable {
     package var sample: Sample
 
     var lacksChunks: Bool { outOfReach > 0 || hasDroppedChunks }
+
+    /// - Parameter hasSnapshot: whether any snapshot goes to it.
+    package mutating func noteCaughtUp(at now: Timestamp, hasSnapshot: Bool) {
+        if hasSnapshot || currentAt != nil { currentAt = now } else { unneededAt = now }
+    }
 
     package struct Sample: Sendable, Equatable {
         package var since: Timestamp
@@ -106,6 +113,8 @@ package struct StoreRecord: Observation, Equatable {
         volume = DiskVolume(label: try reader.longText(), uuid: try reader.longText())
         guard reader.remaining > 0 else { return }
         self.space = try reader.all { (reader) throws(WireError) in try DiskSpace(from: &reader) }.first
+        guard reader.remaining > 0 else { return }
+        unneededAt = try moment()
     }
 
     private static func failure(from reader: inout WireReader) throws(WireError) -> ChoreFailure? {
@@ -144,5 +153,6 @@ package struct StoreRecord: Observation, Equatable {
         writer.put(all: seriesOnDisk.sorted()) { $1.put(long: $0.utf8) }
         for text in [volume.label, volume.uuid] { writer.put(long: (text ?? "").utf8) }
         writer.put(all: space.map { [$0] } ?? []) { $0.write(to: &$1) }
+        if let unneededAt { writer.put(unneededAt) }
     }
 }

@@ -13,11 +13,15 @@ struct SettleReach: Sendable {
     }
 
     /// The same for snapshots that are about to get these reaches. It releases nothing.
-    func narrow(by plan: [SnapshotID: Reach]) async throws { try await settle(plan, isDry: false) { _ in } }
+    /// - Parameter running: by series, the reaches of the backups that are between two slices. They count as snapshots.
+    func narrow(by plan: [SnapshotID: Reach], besides running: [String: Reach]) async throws {
+        try await settle(plan, besides: running, isDry: false) { _ in }
+    }
 
     /// - Parameter follow: gets the chunks that do not go everywhere, page by page.
     private func settle(
-        _ plan: [SnapshotID: Reach], isDry: Bool, follow: ([CatalogChunk]) async throws -> Void
+        _ plan: [SnapshotID: Reach], besides running: [String: Reach] = [:], isDry: Bool,
+        follow: ([CatalogChunk]) async throws -> Void
     ) async throws {
         let snapshots = try await context.catalog.allSnapshots()
         let isChosen = try await !context.catalog.summary().reaches.isEmpty
@@ -25,6 +29,11 @@ struct SettleReach: Sendable {
         var byReach: [Reach: WantedChunks] = [:]
         for snapshot in snapshots {
             try await byReach[plan[snapshot.id] ?? snapshot.notes.reach, default: WantedChunks(context)].add(snapshot)
+        }
+        for (series, reach) in running.sorted(by: { $0.key < $1.key }) {
+            guard let backup = try await context.observed(UnfinishedBackup.self, of: series) else { continue }
+            let files = try await context.progressRows(of: series)
+            try await byReach[reach, default: WantedChunks(context)].add(backup, files: files)
         }
         // A share may outlive its snapshot, and its readers need the members.
         var inCustody = WantedChunks(context)

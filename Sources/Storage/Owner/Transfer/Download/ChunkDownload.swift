@@ -233,10 +233,10 @@ struct ChunkDownload<Value: Sendable> {
             return unread.map { "\(name) cannot find it: \($0)" } ?? "\(name) does not have it"
         case RetrievalError.damaged: return "\(name) reports that its replica is damaged"
         case RetrievalError.busy:
-            guard record.isStoreUnusable, let fault = record.reportedStore.fault else {
+            guard record.isStoreUnusable, let fault = record.reportedStore.faultText else {
                 return "\(name) could not read it"
             }
-            return "\(name) could not read it, and its store is unusable: \(fault.text)"
+            return "\(name) could not read it, and its store is unusable: \(fault)"
         case let error as FabricError where error.kind == .timeout: return "\(name) does not respond"
         case let error as FabricError where error.kind == .nobody && isPeer(node): return "\(name) is offline"
         case let error as FabricError: return "\(name): \(error.description)"

@@ -19,6 +19,11 @@ package struct PlacementSummary: Sendable, Equatable {
     /// Holders that were asked for a chunk that stayed short of replicas, and did not answer.
     package var silent: Set<NodeID> = []
 
+    /// For replicas that were uploaded after the run, which has thus overcome any problem with the peers.
+    mutating func raiseFewest(to count: Int) {
+        if let fewest, count > fewest { (self.fewest, peerProblem) = (count, nil) }
+    }
+
     /// What came of genuine receipts that did not count, for whoever runs the node.
     var notes: [Note] {
         var notes: [Note] = []

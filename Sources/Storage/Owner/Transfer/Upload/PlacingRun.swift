@@ -21,6 +21,7 @@ package struct PlacingRun: Sendable {
         let progress = progress ?? ProgressMeter(BackupProgress(), time: context.time) { _ in }
         var targets = UploadTarget.all(of: context)
         for number in targets.indices where isUrgent { targets[number].limits = [] }
+        if isUrgent { context.limits.flow?.lift(for: .seconds(30)) }
         let memoryLeft = context.settings.memoryMax - 2 * SealingStage.share(of: context.settings.memoryMax)
         upload = try await UploadRun(
             context, to: targets, for: needsLittle ? .history : .content, memoryMax: memoryLeft,

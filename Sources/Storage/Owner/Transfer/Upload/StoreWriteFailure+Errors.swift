@@ -7,8 +7,11 @@ extension OwnerContext {
         let reason: String
         switch error {
         case let full as DestinationsFull:
-            destinations.apply(.full(full.failure), to: store.id)
-            return full
+            guard let shortage = full.shortages[store.id], shortage.isUnusable else {
+                destinations.apply(.full(full.failure), to: store.id)
+                return full
+            }
+            reason = "it is \(shortage.state)"
         case let known as StoreWriteFailure: reason = known.reason
         case let error as FabricError: reason = error.description
         case is NoHolders: reason = "it is no longer there"

@@ -51,9 +51,9 @@ extension OwnerContext {
     }
 
     private func storeFault(at node: NodeID) -> Failure? {
-        guard let fault = destinations[node].reportedStore.fault else { return nil }
+        guard let fault = destinations[node].reportedStore.faultText else { return nil }
         let name = name(of: node)
         return Failure(
-            .partly, "\(name): \(fault.text)", hint: "have `quloud status` run on \(name) and follow its hint")
+            .partly, "\(name): \(fault)", hint: "have `quloud status` run on \(name) and follow its hint")
     }
 }

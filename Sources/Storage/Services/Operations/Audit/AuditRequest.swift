@@ -30,6 +30,7 @@ package struct AuditRequest: Operation {
         let chosen = try self.node.map {
             try (try? owner.store(named: $0))?.id ?? node.friends.node(called: $0) ?? Self.node($0, among: known)
         }
+        try await owner.context.stores.awaitOpening.value { $0 == chosen }
         let stores = owner.context.stores.all.filter { $0.store.role != nil && (chosen == nil || chosen == $0.id) }
         let damaged = try await owner.checkOnRequest(stores)
         for store in damaged {
@@ -63,7 +64,7 @@ package struct AuditRequest: Operation {
         }
         report.name(by: node.friends, in: owner.context)
         if !stores.isEmpty {
-            report.stores = try await owner.storeStatuses()?.filter { one in
+            report.stores = try await owner.storeStatusesAfterWork()?.filter { one in
                 stores.contains { $0.store.name == one.name }
             }
             let unanswered = stores.filter { result.unansweredStores.contains($0.id) }.map(\.store.name)
@@ -72,6 +73,9 @@ package struct AuditRequest: Operation {
                 $0.bucket != nil && $0.state == .attached && $0.failing?.of(.listing) == nil && chosen == nil
             }
             report.listedStores = listed?.map(\.name)
+            if owner.context.settings.isAlone, owner.context.stores.all.count == 1 {
+                report.onlyStore = stores.first?.store.name
+            }
         }
         return report
     }
@@ -130,6 +134,8 @@ package struct AuditReport: Codable, Sendable, Equatable {
     package var unansweredStores: [String]?
     /// Holders and stores that answered, but could not read some replicas; nil if there are none.
     package var postponed: [PostponedNodeReport]?
+    /// The name of the node's only store, if it has no holders either.
+    package var onlyStore: String?
 }
 
 package struct UnaskedNodeReport: Codable, Sendable, Equatable, NamedNode {

@@ -26,7 +26,7 @@ package struct HealRequest: Operation {
         if report.stillBelow > 0 { report.leftOutHolders = try await owner.leftOutHolders() }
         report.offlineHolders = try await node.names(of: result.offlineHolders.sorted())
         report.unusableHolders = try await node.unusableHolders()
-        report.stores = try await owner.storeStatuses()
+        report.stores = try await owner.storeStatusesAfterWork()
         if report.stores != nil { report.storeCopies = result.storeCopies }
         report.unrestorable = try await owner.recoverability().backups.filter {
             !$0.survivesMachineLoss && $0.storedSpareHolders >= 0 && ($0.stores == nil || $0.spareHolders < 0)

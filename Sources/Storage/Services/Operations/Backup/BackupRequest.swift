@@ -180,7 +180,7 @@ extension OwnerService {
             result.held.isEmpty ? [] : try await context.catalog.snapshots().filter { result.held.contains($0.id) }
         report.held = held.isEmpty ? nil : held.map(SnapshotReport.init)
         // A store that the set does not go to cannot fail it.
-        let stores = try await storeStatuses()?.filter { status in
+        let stores = try await storeStatusesAfterWork()?.filter { status in
             context.stores.all.contains { $0.store.name == status.name && settings.reach.includes(store: $0.id) }
         }
         report.stores = stores?.isEmpty == true ? nil : stores

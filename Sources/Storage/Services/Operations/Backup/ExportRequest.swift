@@ -6,17 +6,24 @@ package struct ExportRequest: Operation {
     package static let name = "export"
     package static let fabricNeed = FabricNeed.always
 
-    /// Absolute. The disk's holder is in it already.
-    package var folder: RawText
+    /// Absolute. The disk's holder is in it already. Nil only checks that this node can export.
+    package var folder: RawText?
     /// Made first, onto the disk.
     package var backups: [BackupRequest]
 
-    package init(folder: RawText, backups: [BackupRequest]) { (self.folder, self.backups) = (folder, backups) }
+    package init(folder: RawText?, backups: [BackupRequest]) { (self.folder, self.backups) = (folder, backups) }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> ExportReport {
         let owner = try node.owner()
         try owner.requireRight()
         try owner.requireNetwork(for: "export")
+        for name in backups.compactMap(\.set) {
+            let set = try owner.sets.named(name)
+            try owner.requireMembers(set.reach, of: set.name, to: "export it")
+        }
+        guard let folder else {
+            return ExportReport(backups: [], chunks: 0, bytes: 0, missing: 0, chunksBelowQuorum: 0)
+        }
         let (disk, close) = try await node.openDisk(folder) { emit(OperationEvent($0)) }
         do {
             let report = try await disk.filling(from: owner.context) { context in

@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudMembership
 import QuloudOwner
 
 /// How much would go where if a set were saved like this, and whether it fits. Nothing is changed.
@@ -66,6 +67,7 @@ package struct SetForecastRequest: Operation {
         let history = try await UploadForecast.lacking(
             of: own, at: places, until: context.time.uptime + limit, in: context)
         let isNewVault = owner.sets.current(draft).map { $0.vault != vault } ?? (vault != KeyRing.usual)
+        let chosen = places.filter { $0.isWithin(Reach(tags: reach)) && ($0 != .members || owner.knowsMembers) }
         let destinations = places.map { place in
             // A file that another backup has read is unchanged, and still new to a place that it did not go to.
             let isShared = snapshots.allSatisfy { known.owns($0) || place.isWithin($0.notes.reach) }
@@ -73,7 +75,7 @@ package struct SetForecastRequest: Operation {
             let forecast = UploadForecast(
                 at: place, new: max(source.changedBytes, unseen), history: history.bytes[place] ?? 0, in: context)
             return SetForecastReport.Destination(
-                name: owner.name(of: place), isChosen: place.isWithin(Reach(tags: reach)), newBytes: forecast.newBytes,
+                name: owner.name(of: place), isChosen: chosen.contains(place), newBytes: forecast.newBytes,
                 historyBytes: forecast.historyBytes, freeBytes: forecast.freeBytes, fits: forecast.fits,
                 seconds: forecast.seconds)
         }
@@ -85,6 +87,14 @@ package struct SetForecastRequest: Operation {
             report.destinations[index].fits = nil
         }
         return report
+    }
+}
+
+extension OwnerService {
+    /// A node without stores counts on a network even before anybody has joined it.
+    fileprivate var knowsMembers: Bool {
+        friends.roster?.names.keys.contains { $0 != context.ownNode } == true || context.settings.strangers != nil
+            || !context.destinations.table.nodes { $0.kind.isPeer }.isEmpty
     }
 }
 

@@ -12,7 +12,9 @@ package struct SnapshotsRequest: Operation {
     package init(areForgotten: Bool = false) { self.areForgotten = areForgotten }
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> [SnapshotReport] {
-        let catalog = try node.owner().context.catalog
+        let owner = try node.owner()
+        try await owner.warnIfOutdated(emit: emit)
+        let catalog = owner.context.catalog
         guard areForgotten else { return try await catalog.allSnapshots().map(SnapshotReport.init) }
         let forgotten = try await catalog.forgotten().map(\.snapshot)
         // A long backup replaces thousands of partial snapshots.

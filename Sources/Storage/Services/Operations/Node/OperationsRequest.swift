@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudOwner
 import QuloudRuntime
 
 /// `quloud operations`: what the daemon is working on. It reads no database, so it answers whatever else is broken.
@@ -43,7 +44,14 @@ package struct ControlOperationRequest: Operation {
         switch order {
         case .pause: return try await operations.pause(id)
         case .resume: return try operations.resume(id)
-        case .cancel: return try await operations.cancel(id)
+        case .cancel:
+            // First, and whoever started it: the schedule would start a set that is due as soon as it is free.
+            if let backup = operations.all.first(where: { $0.id == id && $0.name == BackupRequest.name }),
+                let owner = try? node.owner()
+            {
+                owner.sets.skip(backup.subject, at: owner.context.time.now)
+            }
+            return try await operations.cancel(id)
         }
     }
 }

@@ -27,8 +27,13 @@ package struct ReloadReport: Codable, Sendable, Equatable {
     package var restarted: [ComponentName]?
     /// The keys that take effect only when the daemon is restarted.
     package var needsRestart: [String]?
+    /// The backup sets that the configuration no longer has.
+    package var removedSets: [String]?
 
-    package init(changed: [String] = [], restarted: [ComponentName] = [], needsRestart: [String] = []) {
+    package init(
+        changed: [String] = [], restarted: [ComponentName] = [], needsRestart: [String] = [], removedSets: [String] = []
+    ) {
+        self.removedSets = removedSets.isEmpty ? nil : removedSets
         self.changed = changed.isEmpty ? nil : changed
         self.restarted = restarted.isEmpty ? nil : restarted
         self.needsRestart = needsRestart.isEmpty ? nil : needsRestart

@@ -33,6 +33,7 @@ package struct FindRequest: Operation {
             }
             return pattern
         }
+        try await owner.warnIfOutdated(emit: emit)
         let snapshots = try await owner.context.catalog.allSnapshots().filter {
             set.isEmpty || $0.notes.set == set || $0.notes.storedSet == set
         }

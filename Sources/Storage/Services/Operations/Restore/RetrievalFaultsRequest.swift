@@ -23,7 +23,10 @@ package struct RetrievalFaultsRequest: Operation {
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> Report {
         try await RetrievalFault.record(faults, in: node.owner().context)
-        if checksHolders { await node.checkHolders() }
+        guard checksHolders else { return Report() }
+        // The restore had its own connections, and a store answers a roll call from its index.
+        try await node.owner().context.stores.lookAgain.value()
+        await node.checkHolders()
         return Report()
     }
 }

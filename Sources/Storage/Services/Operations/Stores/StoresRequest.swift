@@ -1,5 +1,6 @@
 import QuloudCore
 import QuloudOwner
+import QuloudRuntime
 
 /// `quloud stores`: the own disks and buckets, as they are now.
 package struct StoresRequest: Operation {
@@ -42,8 +43,12 @@ package struct EjectStoreRequest: Operation {
             let kind = known.store.site.kind.rawValue
             throw Failure(.usage, "\(store) is a \(kind), which cannot be ejected", hint: "see `quloud help stores`")
         }
-        if !isImmediate, known.writable != nil, try await !owner.currentStores().contains(known.id) {
-            try await owner.catchUpStores(observer: OperationEvent.observer(emit))
+        if !isImmediate, known.writable != nil {
+            // A moment later, the new head would miss this disk. A full disk must still be ejected, so this may fail.
+            do { try await owner.saveSettings() } catch { owner.logger.tellFailure(of: "saving the settings", error) }
+            if try await !owner.currentStores().contains(known.id) {
+                try await owner.catchUpStores(observer: OperationEvent.observer(emit))
+            }
         }
         context.stores.change(known.id) { $0.ejectedAt = context.time.uptime }
         try await owner.awaitRehearsalEnd(of: known.id)
