@@ -4,6 +4,7 @@ import QuloudRuntime
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 @Suite(.timeLimit(.minutes(10))) struct ComponentTests {
@@ -56,7 +57,7 @@ import Testing
         }
     }
 
-    @Test func aKilledFirstBackupLeavesAPartialSnapshotAndContinues() async throws {
+    @Test(.longForm) func aKilledFirstBackupLeavesAPartialSnapshotAndContinues() async throws {
         try await Pair.with { pair in
             let host = pair.host
             _ = try await pair.reload([
@@ -77,7 +78,7 @@ import Testing
         }
     }
 
-    @Test func aVolumeThatIsMountedAnewIsOpenedAgain() async throws {
+    @Test(.longForm) func aVolumeThatIsMountedAnewIsOpenedAgain() async throws {
         try await Pair.with { pair in
             let blobs = pair.host.data + "/blobs"
             try FileManager.default.copyItem(atPath: blobs, toPath: blobs + ".copy")
@@ -89,7 +90,7 @@ import Testing
         }
     }
 
-    @Test func anOwnerKeyThatIsPutBackAsksForAReload() async throws {
+    @Test(.longForm) func anOwnerKeyThatIsPutBackAsksForAReload() async throws {
         try await Pair.with { pair in
             let member = pair.member
             let key = member.data + "/owner.key"

@@ -19,7 +19,7 @@ import Testing
     private static let unread = [
         "lock", "blobs/lock", "tokens.json.lock", "catalog.closed", "index.closed", "broker/authority.pem",
         "broker/broker.log", "broker/broker.port", "broker/certificate.", "broker/confinement", "broker/server/",
-        "broker/store.version", "texts.lock", "node.toml.last",
+        "broker/store.version", "texts.lock", "node.toml.last", "had-catalog",
     ]
 
     /// Those that the node reads only when it is asked to, each with a command that does.

@@ -4,6 +4,7 @@ import QuloudCrypto
 import QuloudServices
 import QuloudSystem
 import QuloudTestKit
+import QuloudTestTraits
 import Testing
 
 /// Changes every key of the configuration, and changes it back, on a node that is backing up.
@@ -25,9 +26,10 @@ import Testing
             let values = try Self.values(in: pair)
             let keys = ConfigurationKey.all + ConfigurationList.all.flatMap(\.keys)
             var backup = try await pair.beginSlowBackup()
-            for key in keys where !Self.interrupting.contains(key.path) {
+            for (number, key) in keys.enumerated() where !Self.interrupting.contains(key.path) {
                 let changes = try #require(
                     values[key.path] ?? Self.drawnValue(for: key, pair), "give \(key.path) a value")
+                guard isLongForm || number.isMultiple(of: 10) else { continue }
                 let starts = pair.starts
                 try await check(key, changes, on: pair)
                 let ended = backup.process.exit == nil ? nil : await backup.outcome()

@@ -131,6 +131,18 @@ import Testing
     }
 
     /// The machine that ran the broker is gone. Its 24 words, and the address that it had, bring broker, friends and data back.
+    @Test(.longForm, .timeLimit(.minutes(10))) func aNodeThatIsThereTakesTheNumberOfReplicas() async throws {
+        try await Self.withHub(try #require(NATSServers.all.first)) { hub, folder in
+            let garden = Node("garden", in: folder, Self.everywhere)
+            try await garden.make()
+            let printed = try await hub.must("invite", "garden", "--ticket").text
+            let line = try #require(printed.split(separator: "\n").first { $0.hasPrefix("    sudo quloud join ") })
+            let words = line.split(separator: " ").dropFirst(2).map(String.init)
+            #expect(try await garden.run(words + ["--replicas", "1"]).exit == .code(0))
+            #expect(try await garden.must("config", "get", "owner.replicas").text.hasPrefix("1"))
+        }
+    }
+
     @Test(.longForm, .timeLimit(.minutes(10))) func theBrokersMachineIsLost() async throws {
         let folder = try TestFolder()
         let address = "127.0.0.1:\(try NATSServerProcess.freePort())"

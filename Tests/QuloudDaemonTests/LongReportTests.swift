@@ -11,8 +11,8 @@ import Testing
 /// Reports of any length pass the control socket whole.
 @Suite(.serialized, .timeLimit(.minutes(30))) struct LongReportTests {
     private static let million = 1_000_000
-    /// Two full batches and a short one, unless the long tests run.
-    private static let many = isLongForm ? million : 2001
+    /// Two full batches and a short one. All reports share the code that the audit's tries at full size.
+    private static let many = 2001
     private static let id = String(repeating: "0123456789abcdef", count: 4)
 
     private struct Answering: OperationRunner {
@@ -68,7 +68,7 @@ import Testing
             {"challenged":1,"valid":0,"undecided":0,"silent":[],"graceSeconds":0,"released":0,"fromSource":0,"bySums":0,
             "provenBytes":0,"seconds":1,"slow":[],"lost":[{"chunk":"\(Self.id)","node":"\(Self.id)","label":"","reason":""}]}
             """
-        try await check(AuditReport.self, json, entries: isLongForm ? Self.million : 400_000)
+        try await check(AuditReport.self, json, entries: isLongForm ? Self.million : Self.many)
     }
 
     @Test func theLossesOfARepair() async throws {

@@ -4,6 +4,7 @@ import QuloudFiles
 import QuloudSQLite
 import QuloudServices
 import QuloudSystem
+import QuloudTestTraits
 import Testing
 
 @testable import QuloudConfiguration
@@ -97,7 +98,8 @@ import Testing
         try database.close()
     }
 
-    @Test(.timeLimit(.minutes(10)), arguments: [false, true]) func aLargeIndexIsCheckedWhileTheHolderServes(
+    @Test(.timeLimit(.minutes(10)), arguments: isLongForm ? [false, true] : [true])
+    func aLargeIndexIsCheckedWhileTheHolderServes(
         isDamaged: Bool
     ) async throws {
         try await Fleet.with(holders: 2) { fleet, owner, _ in

@@ -53,8 +53,10 @@ import Testing
         let set = SetReport(name: "state", snapshots: 1, isRunning: false, missed: 1)
         #expect(
             worst { $0.sets = [set] } == (
-                .attention, "the last backup of state could not fully save 1 file or database"
+                .attention, "the last backup of state could not fully save 1 file, folder or database"
             ))
+        let hints = report { $0.sets = [set] }.findings.map(\.hint)
+        #expect(hints.contains { $0.contains("`quloud sets edit state --remove-path PATH`") })
     }
 
     /// It may take days, and is no reason to wake anybody.

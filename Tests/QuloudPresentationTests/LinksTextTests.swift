@@ -30,6 +30,10 @@ import Testing
         #expect(report.text(time).contains("8b1f00112233  relayed       neither side can connect"))
         machine.isBrokerAway = true
         #expect(machine.findings(time).first?.text.hasSuffix("reach only 1 linked holder") == true)
+        // Own stores need no broker.
+        #expect(machine.findings(time).first?.text.contains("backups cannot reach members") == true)
+        machine.links = nil
+        #expect(machine.findings(time).first?.text.hasSuffix("restores cannot reach members") == true)
     }
 
     @Test func onlyALinkFromTheInternetClearsThePort() throws {

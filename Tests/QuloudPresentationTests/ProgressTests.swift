@@ -106,6 +106,7 @@ import Testing
                 $0.items = 3
                 $0.replicasConfirmed = 1
             }.line == "3 chunks, 1 replica uploaded")
+        #expect(text(.heal) { $0.bytes = 1 << 20 }.line == "0 chunks, 0 replicas uploaded, 1.00 MiB transferred")
     }
 
     @Test func aStandstillIsSaid() {
@@ -116,5 +117,7 @@ import Testing
         #expect(
             ProgressText(report: report, pace: pace, now: .seconds(90)).line
                 == "3 chunks, 0 replicas uploaded, no progress for 1 min 30 s")
+        pace.noteMovement(at: .seconds(89))
+        #expect(ProgressText(report: report, pace: pace, now: .seconds(90)).line == "3 chunks, 0 replicas uploaded")
     }
 }

@@ -207,8 +207,14 @@ extension TOMLValue {
     }
 }
 
-/// `text` in double quotes, as TOML writes it; long texts are cut.
+/// `text` in double quotes, for a message. A URL's password is left out, and long texts are cut.
 func quoted(_ text: String) -> String {
+    var text = text
+    if let login = text.firstRange(of: "://")?.upperBound, let colon = text[login...].firstIndex(of: ":"),
+        let end = text[colon...].lastIndex(of: "@")
+    {
+        text.replaceSubrange(colon..<end, with: ":…")
+    }
     let shown = text.count > 80 ? text.prefix(80) + "…" : Substring(text)
     return TOMLText.quote(String(shown))
 }

@@ -66,16 +66,17 @@ struct SMTPChannel: MessageChannel {
     }
 
     private static func failure(_ error: MailError, for recipient: String) -> Failure {
+        let ports = "use smtp://HOST:587 for STARTTLS, or smtps://HOST:465 for TLS from the start"
         let (what, hint) =
             switch error.cause {
             case .connection:
-                ("cannot reach the mail server", "check its name and port; 587 is for STARTTLS, and 465 for TLS")
+                ("cannot reach the mail server", "check its name and port; \(ports)")
             case .silence:
                 ("the mail server stopped answering", "check its log; the message may have arrived all the same")
             case .noTLS:
                 (
                     "the mail server offers no TLS on this port",
-                    "use STARTTLS on port 587, or TLS on port 465; for a relay without a login on your own network, "
+                    "\(ports); for a relay without a login on your own network, "
                         + "add the channel with `-o smtp_tls=false`"
                 )
             case .noPasswordLogin:
@@ -89,7 +90,7 @@ struct SMTPChannel: MessageChannel {
                     "try again in a few minutes; the node does that by itself, except for a test"
                 )
             case .certificate:
-                ("the mail server's certificate is not trusted", "use the name that is in its certificate")
+                ("the mail server's certificate is not trusted", UntrustedCertificate.hint)
             case .login:
                 (
                     "the mail server refused the login",

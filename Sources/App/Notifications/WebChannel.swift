@@ -105,7 +105,7 @@ struct WebChannel: MessageChannel {
         case .certificate:
             Failure(
                 .failed, "the server's certificate is not trusted: \(error)",
-                hint: "use the name that is in its certificate, and add its authority to this machine's")
+                hint: UntrustedCertificate.hint)
         case .silence:
             Failure(
                 .failed, "the message was sent, but the server did not answer: \(error)",

@@ -48,7 +48,8 @@ enum Reference {
 
     /// The reports that each command prints with `--json`.
     static let answers: [(command: String, reports: [Any.Type])] = [
-        ("init", [NewNode.self]), ("recover", [RecoverReport.self]), ("key list", [VaultReport.self]),
+        ("init", [NewNode.self]), ("recover", [RecoverReport.self]), ("recover --without", [GiveUpSourcesReport.self]),
+        ("key list", [VaultReport.self]),
         ("fix", [FixReport.self]), ("key rotate", [RotateReport.self]), ("key sheet", [BlankSheet.self]),
         ("invite", [InviteReport.self, FriendReport.self]),
         ("join", [NewNode.self]), ("join --recover", [RecoverReport.self]), ("friends remove", [FriendReport.self]),

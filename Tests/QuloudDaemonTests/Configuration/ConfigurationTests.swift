@@ -25,6 +25,12 @@ import Testing
         }
     }
 
+    @Test(arguments: ["postgresql://u:se@cret@h/db", "mariadb://u:se/cret@h:1/db", "odd://u:cret@h"])
+    func aPasswordInARefusedURLIsNotRepeated(url: String) {
+        let found = problems("[[backup]]\nname = \"a\"\ndumps = [\"\(url)\"]\n").joined()
+        #expect(found.contains("://u:…@h") && !found.contains("cret"), "\(found)")
+    }
+
     // MARK: - Valid
 
     @Test func defaultsNeedNothing() throws {

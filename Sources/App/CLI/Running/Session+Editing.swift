@@ -39,6 +39,7 @@ extension Session {
             if isMoved, let before { _ = try await QuloudNode.reload(before) }
             let reloaded = try await reload()
             await QuloudNode.copyConfiguration(try existingNode().configuration, from: file, logger: .silent)
+            if let warning = before.flatMap(configuration.brokerMoveWarning) { output.warning(warning) }
             return Edited(configuration: configuration, reload: reloaded)
         } catch {
             let failure = Failure(explaining: error)
@@ -49,15 +50,19 @@ extension Session {
         }
     }
 
-    /// At a terminal, the user decides. A script is only told.
     private func announce(_ change: RedundancyChange) async throws {
         // A node that cannot be opened may need this very change.
         let stored = (try? await perform(StatusRequest())).map { $0.owner?.sealedBytes ?? 0 }
         guard let text = change.text(storedBytes: stored) else { return }
-        output.warning(text)
+        try confirm(despite: text, hint: "`quloud plan` shows what each setting costs")
+    }
+
+    /// At a terminal, the user decides. A script is only told.
+    func confirm(despite warning: String, hint: String) throws {
+        output.warning(warning)
         guard Terminal.isInput, StandardStream.output.isTerminal, !options.json else { return }
         guard try Terminal.ask("Continue? [y/N] ").lowercased().hasPrefix("y") else {
-            throw Failure(.usage, "nothing was changed", hint: "`quloud plan` shows what each setting costs")
+            throw Failure(.usage, "nothing was changed", hint: hint)
         }
     }
 

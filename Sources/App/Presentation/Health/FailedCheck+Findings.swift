@@ -40,10 +40,14 @@ extension StoreStatus {
 
     private var unreadFinding: Finding? {
         guard let suspectChunks, state == .attached, problem == nil else { return nil }
+        // An audit is not told why, but the routine reading is, for example that objects are archived.
+        let cause = failing?.of(.sample).map { "; reading a sample fails too: \(SafeText.line($0.problem))" }
+        let remedy = cause == nil ? "check the disk or the service" : "fix that"
         return Finding(
             .attention, .ownStoreDamaged, of: name,
-            "store \(SafeText.line(name)) could not read \(HumanText.count(suspectChunks, "replica")) in an audit",
-            hint: "check the disk or the service; then run `quloud repair`, which writes them again, and "
+            "store \(SafeText.line(name)) could not read \(HumanText.count(suspectChunks, "replica")) in an audit"
+                + (cause ?? ""),
+            hint: "\(remedy); then run `quloud repair`, which writes them again, and "
                 + "`quloud audit --node \(Wording.argument(name))`")
     }
 

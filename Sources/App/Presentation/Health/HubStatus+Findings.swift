@@ -29,7 +29,7 @@ extension HubStatus {
         let isMinority = 2 * hosts.count { $0.state == .offline } >= hosts.count
         let effect =
             !isWorking
-            ? "the broker cluster \(isMinority ? "has no majority" : "is not ready yet"), so backups cannot run"
+            ? "the broker cluster \(isMinority ? "has no majority" : "is not ready yet"), so backups cannot reach members"
             : isReplicated ? "the broker cluster lacks a host" : "the broker may stop if another of its hosts fails"
         return Finding(
             isHost || !isWorking ? .attention : .note, .clusterDegraded,

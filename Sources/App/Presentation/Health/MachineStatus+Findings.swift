@@ -97,14 +97,15 @@ extension MachineStatus {
         guard isBrokerRefusing != true else {
             return Finding(
                 .attention, .brokerRefuses,
-                "the broker no longer accepts this node: backups, audits and restores cannot run",
+                "the broker no longer accepts this node: backups, audits and restores cannot reach members",
                 hint: "ask the broker's administrator for a new invite code, then run `quloud join`")
         }
         let linked = links?.peers.count { $0.path == .direct } ?? 0
         let effect =
             linked == 0
-            ? "backups, audits and restores cannot run"
-            : "backups cannot run, and audits and restores reach only \(HumanText.count(linked, "linked holder"))"
+            ? "backups, audits and restores cannot reach members"
+            : "backups cannot reach members, and audits and restores reach only "
+                + HumanText.count(linked, "linked holder")
         return Finding(
             .attention, .brokerAway, "the broker is unreachable: \(effect)",
             hint: "start the broker or check the connection to it; the node reconnects automatically"

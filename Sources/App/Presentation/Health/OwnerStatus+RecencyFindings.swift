@@ -120,12 +120,14 @@ extension OwnerStatus {
     private func partial(_ set: SetReport) -> Finding? {
         guard let missed = set.missed else { return nil }
         let name = SafeText.line(set.name)
+        let argument = Wording.argument(name)
+        // An exclude does nothing for a path that the set names.
         return Finding(
             .attention, .backupPartial, of: set.name,
             "the last backup of \(name) could not fully save "
-                + HumanText.count(missed, "file or database", "files or databases"),
-            hint:
-                "run `quloud backup \(Wording.argument(name))` to see the paths and errors, then fix or exclude those paths"
+                + HumanText.count(missed, "file, folder or database", "files, folders or databases"),
+            hint: "run `quloud backup \(argument)` to see the paths and errors, then fix or exclude those paths; "
+                + "if one of the set's own paths is gone for good, run `quloud sets edit \(argument) --remove-path PATH`"
         )
     }
 }

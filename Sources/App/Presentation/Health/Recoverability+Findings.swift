@@ -13,7 +13,7 @@ extension Recoverability {
         return backups.flatMap {
             $0.sourceFindings(time) + [$0.unrestorable(outage.of($0)), $0.weakness].compactMap(\.self)
         }
-            + [olderDataFinding(outage), siteFinding].compactMap(\.self) + keyFindings
+            + [olderDataFinding(outage), siteFinding(stores)].compactMap(\.self) + keyFindings
     }
 
     private func olderDataFinding(_ outage: Outage) -> Finding? {
@@ -34,26 +34,41 @@ extension Recoverability {
         }
     }
 
-    private var siteFinding: Finding? {
+    private func siteFinding(_ stores: [StoreStatus]) -> Finding? {
         let exposed = backups.filter { $0.siteOnlyBytes > 0 || $0.needsOffSiteCopies }
         guard !exposed.isEmpty else { return nil }
         let names = HumanText.shortList(exposed.map(\.title))
         let bytes = HumanText.bytes(Int(exposed.reduce(0) { $0 + $1.siteOnlyBytes }))
         let canBeFixed = exposed.contains(where: \.needsOffSiteCopies)
+        let nearby = stores.filter { store in
+            store.bucket != nil && !store.isOffSite && !store.isReadOnly
+                && exposed.contains { $0.to?.contains(store.name) ?? true }
+        }.map(\.name)
         let remedy =
             canBeFixed
             ? "run `quloud repair` to copy it off site"
             : !exposed.contains(where: \.goesToMembers)
                 ? "give the set one more destination; `quloud sets edit` needs `--to` for that and for each present one"
                 : site.isEmpty
-                    ? "add a bucket or a member, or unplug a disk that is marked --off-site and keep it elsewhere"
+                    ? "add a \(nearby.isEmpty ? "bucket or a member" : "member or a bucket at another site"), "
+                        + "or unplug a disk that is marked --off-site and keep it elsewhere"
                     : "add a holder at another site"
         return Finding(
             canBeFixed ? .attention : .note, .siteOnly,
             site.isEmpty
-                ? "\(bytes) of \(names) has no replica off site"
+                ? "\(bytes) of \(names) is not stored off site"
                 : "\(bytes) of \(names) would not survive the loss of this site (\(SafeText.line(site)))",
-            hint: "\(remedy); `quloud status --if-lost this-site` lists the files")
+            hint: Self.onSiteAdvice(nearby) + "\(remedy); `quloud status --if-lost this-site` lists the files")
+    }
+
+    /// Whether a bucket or a remote is off site was guessed from its address, which its owner may not know.
+    private static func onSiteAdvice(_ names: [String]) -> String {
+        guard let first = names.first else { return "" }
+        let subject =
+            names.count == 1
+            ? "store \(SafeText.line(first)) counts" : "stores \(Wording.enumeration(names.map(SafeText.line))) count"
+        return "\(subject) as on site, which is the default in a local network; if \(SafeText.line(first)) is in "
+            + "another building, run `quloud stores edit \(Wording.argument(first)) --off-site`; otherwise "
     }
 }
 

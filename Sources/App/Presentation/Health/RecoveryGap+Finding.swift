@@ -31,7 +31,7 @@ extension RecoveryGap {
         case .withheld:
             Finding(
                 .attention, .settingsWithheld, of: name,
-                "the recovery did not apply the lost machine's newest version of \(name)",
+                "the configuration lacks the last known version of \(name)",
                 hint: "copy it from \(SafeText.line(file ?? "recovered-settings.toml")) into the configuration "
                     + "and run `quloud reload`; to keep your own settings, delete that file")
         case .unknown:

@@ -42,9 +42,11 @@ extension ExportCommand {
     func run(_ session: Session) async throws {
         let folder = session.absolute(folder)
         let configuration = try session.existingNode().configuration
+        let backups = backups(sets: configuration.backups.map(\.name), session)
+        // A refusal must leave the disk as it is.
+        _ = try await session.perform(ExportRequest(folder: nil, backups: backups))
         try await DiskNode(folder: folder.text).prepare(besides: configuration)
-        let report = try await session.perform(
-            ExportRequest(folder: folder, backups: backups(sets: configuration.backups.map(\.name), session)))
+        let report = try await session.perform(ExportRequest(folder: folder, backups: backups))
         for backup in report.backups { try session.conclude(backup, text: backup.text, nil) }
         session.output.text(report.text(folder: folder))
         try session.conclude(report.shortfall)

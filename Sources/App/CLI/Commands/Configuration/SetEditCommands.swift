@@ -29,27 +29,15 @@ struct AddSetCommand: Command {
                     "a backup set named \(name) already exists",
                     hint: "run `quloud sets edit \(Wording.argument(name))` to change it")
             }
+            try edit.before(session.paths).requireDestinations(settings.words["to"] ?? [])
             try edit.freeName(name, session.paths)
             edit.append(values)
         }
-        try await requireAdoptableSnapshots(isChosen: isChosen || isDry, session)
+        try await session.existingNode().configuration.requireAdoptable(bySet: name, isChosen: isChosen || isDry) {
+            try await session.perform(SnapshotsRequest())
+        }
         guard try await session.forecast(ofSet: name, isDry: isDry, after: change) else { return }
         try session.show(name, "added", try await session.edit(change))
-    }
-
-    private func requireAdoptableSnapshots(isChosen: Bool, _ session: Session) async throws {
-        let configuration = try session.existingNode().configuration
-        let renamed = configuration.backups.first { $0.formerNames.contains(name) }?.name
-        guard !configuration.backups.contains(where: { $0.name == name }),
-            renamed != nil || (!isChosen && !configuration.stores.isEmpty)
-        else { return }
-        let snapshots: [SnapshotReport]
-        do { snapshots = try await session.perform(SnapshotsRequest()) } catch {
-            // A node that cannot list its snapshots can still be configured.
-            if Failure(explaining: error).kind == .interrupted { throw error }
-            return
-        }
-        try snapshots.requireAdoptable(bySet: name, renamed: renamed, isChosen: isChosen)
     }
 }
 
@@ -93,6 +81,7 @@ struct EditSetCommand: Command {
         func change(_ edit: inout ConfigurationEdit) throws {
             let sets = try edit.before(session.paths).backups
             let index = try sets.index(named: name)
+            try edit.before(session.paths).requireDestinations(settings.words["to"] ?? [])
             for key in ConfigurationKey.backupKeys where unset.contains(key.name) {
                 try edit.set(key, at: index, to: nil)
             }

@@ -34,6 +34,8 @@ struct JoinCommand: Command {
             a minute. Its backups then go to strangers, and it stores nothing until `quloud strangers offer`.
 
             Options:
+              --replicas N        number of replicas of your data, each on a different holder, 1 to 8
+                                  (default: 3)
               --map-ports         ask the router (UPnP) to forward the link port to this machine, so that
                                   members can connect directly. This opens the port to the internet
               --force             join even though this node is a broker host with members, and stop
@@ -41,8 +43,6 @@ struct JoinCommand: Command {
 
             Options for a new node:
               --data-dir DIR      folder for keys, databases and the data stored for members
-              --replicas N        number of replicas of your data, each on a different holder, 1 to 8
-                                  (default: 3)
               --no-owner          do not back up this machine
               --no-holder         do not store data for members
               --pseudonymous      with a LINK: only back up, and refuse all that could tie this node to a name
@@ -113,8 +113,9 @@ struct JoinCommand: Command {
         let joined = try await QuloudNode.join(
             with: ticket, found.configuration, overriding: node.overrides, configurationFile: found.file,
             recovering: recovery.map { _ in words }, isForced: isForced)
-        // Unlike the other options, this one also applies to an existing node.
-        if node.mapsPorts { try ConfigurationEdit.set(InitCommand(mapsPorts: true).overrides, in: found.file) }
+        // Unlike the other options, these also apply to an existing node.
+        let lasting = InitCommand(quorum: node.quorum, mapsPorts: node.mapsPorts).overrides
+        if !lasting.isEmpty { try ConfigurationEdit.set(lasting, in: found.file) }
         if let recovery {
             session.output.note(
                 "joined the network of \(joined.hostName); "

@@ -49,7 +49,8 @@ struct OperationsCommand: Command {
             return session.output.list(reports, text: reports.text(.current))
         }
         let operation = try await session.perform(request)
-        let verb = [.pause: "paused", .resume: "resumed"][request.order] ?? "cancelled"
-        try session.conclude(operation, text: "\(verb) the \(SafeText.line(operation.title))", nil)
+        let verb: String? = [.pause: "paused", .resume: "resumed"][request.order]
+        let text = verb.map { "\($0) the \(operation.title)" } ?? operation.cancellationText
+        try session.conclude(operation, text: SafeText.line(text), nil)
     }
 }

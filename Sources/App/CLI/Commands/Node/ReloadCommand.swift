@@ -24,6 +24,10 @@ extension ReloadCommand {
     func run(_ session: Session) async throws {
         try session.showConfigurationWarnings()
         let report = try await session.perform(ReloadRequest())
+        // An old copy of the file may have been put back.
+        for name in report.removedSets ?? [] {
+            session.output.warning("the configuration no longer has the set \(name), so it is not backed up any more")
+        }
         let file = try session.existingFile()
         try session.conclude(
             report, text: report.text.replacing("reloaded", with: "reloaded from \(file)", maxReplacements: 1), nil)

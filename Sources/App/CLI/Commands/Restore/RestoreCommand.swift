@@ -119,6 +119,7 @@ struct RestoreCommand: Command {
 
 extension RestoreCommand {
     func run(_ session: Session) async throws {
+        _ = try session.existingNode(else: noNode)
         // A daemon that does not know `all` has to fail, not to restore one snapshot.
         var request = RestoreRequest(
             snapshot: isAll ? "--all" : snapshot.text, paths: paths.map(session.expanded),
@@ -140,6 +141,15 @@ extension RestoreCommand {
                 try await perform(FilteredRestoreRequest(selection), session)
             }
         try session.conclude(report, text: report.text(.current) + report.deletion(.current), report.shortfall)
+    }
+
+    /// It names no `quloud init`, whose new phrase would open none of the backups.
+    private var noNode: Failure {
+        Failure(
+            .notFound, "cannot restore yet: this machine has no node, and so no keys and no list of snapshots",
+            hint: "first run `quloud recover --from \(Wording.argument(place ?? "DISK-OR-BUCKET"))` with "
+                + "your recovery phrase, or see `quloud help recover` for backups with friends; if there is a node, "
+                + "specify its file with --config FILE")
     }
 
     private func perform<Wanted: Operation>(_ operation: Wanted, _ session: Session) async throws -> Wanted.Report {

@@ -5,25 +5,17 @@ extension AuditReport {
     /// One line of counts, what is behind them, each replica that is lost, and each node that is silent.
     package var text: String {
         guard challenged > 0 || !silent.isEmpty || !slow.isEmpty || !unaskedHolders.isEmpty else {
-            return (storeLines.isEmpty ? ["no replicas to audit"] : storeLines).joined(separator: "\n")
+            return (storeLines.isEmpty ? ["no \(noun)s to audit"] : storeLines).joined(separator: "\n")
         }
-        // An older daemon does not report it.
-        let compared = byChunkProof ?? max(0, challenged - bySums)
-        var lines = [
-            "audited \(HumanText.count(challenged, "replica")): \(HumanText.number(valid)) valid, "
-                + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
-            "verified \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds))); "
-                + "\(HumanText.count(bySums, "replica")) checked by aggregate proof, "
-                + "\(HumanText.number(compared)) compared with local files (\(HumanText.count(fromSource, "chunk")))",
-        ]
+        var lines = counts
         if released > 0 {
             lines.append(
                 "released \(HumanText.count(released, "excess replica")) on holders that are back online")
         }
         if let detection {
             lines.append(
-                "a sample of this size has a \(HumanText.percent(detection)) chance of catching a holder that has lost "
-                    + "1 % of its replicas")
+                "a sample of this size has a \(HumanText.percent(detection)) chance of catching a "
+                    + "\(onlyStore == nil ? "holder" : "store") that has lost 1 % of its \(noun)s")
         }
         lines += slow.map {
             "\(who($0.node, $0.name, $0.label)) needs days for a full audit and has reached "
@@ -31,11 +23,29 @@ extension AuditReport {
         }
         lines += silent.map { $0.text(grace: graceSeconds) }
         lines += (postponed ?? []).map {
-            "\(who($0.node, $0.name, $0.label)) could not read \(HumanText.count($0.replicas, "replica")) just now"
+            "\(who($0.node, $0.name, $0.label)) could not read \(HumanText.count($0.replicas, noun)) just now"
                 + ($0.problem.map { ": \(SafeText.line($0))" } ?? "")
         }
         lines += unaskedHolders.map(\.text) + storeLines
         return lines.joined(separator: "\n") + "\n" + findings
+    }
+
+    /// With one store and no holder, each chunk is stored once, and its owner has never met the other word.
+    private var noun: String { onlyStore == nil ? "replica" : "chunk" }
+
+    private var counts: [String] {
+        let place = onlyStore.map { " in store \(SafeText.line($0))" } ?? ""
+        // An older daemon does not report it.
+        let compared = byChunkProof ?? max(0, challenged - bySums)
+        let methods =
+            "; \(HumanText.count(bySums, "replica")) checked by aggregate proof, "
+            + "\(HumanText.number(compared)) compared with local files (\(HumanText.count(fromSource, "chunk")))"
+        return [
+            "audited \(HumanText.count(challenged, noun))\(place): \(HumanText.number(valid)) valid, "
+                + "\(HumanText.number(undecided)) undecided, \(HumanText.number(lostCount)) lost",
+            "verified \(HumanText.bytes(Int(provenBytes))) in \(HumanText.duration(Duration(reported: seconds)))"
+                + (onlyStore == nil ? methods : ""),
+        ]
     }
 
     /// What the counts leave out.
@@ -77,7 +87,8 @@ extension AuditReport {
                 hint: "run `quloud repair` to write them")
         }
         guard challenged == 0, !stores.contains(where: { $0.state == .attached }) else { return nil }
-        return Failure(.partly, "nothing was checked", hint: "plug in and mount a disk")
+        let hint = stores.contains(where: \.isAway) ? "plug in and mount a disk" : "run `quloud stores` to see why"
+        return Failure(.partly, "nothing was checked", hint: hint)
     }
 
     private var findings: String {
@@ -100,12 +111,16 @@ extension AuditReport {
         let wait = wasBrokerUnreachable == true ? "the repair has to wait for the broker; once it is back, " : ""
         if lostCount > 0 {
             return Failure(
-                .loss, "\(HumanText.count(lostCount, "replica is", "replicas are")) lost",
+                .loss, "\(HumanText.count(lostCount, "\(noun) is", "\(noun)s are")) lost",
                 hint: "\(wait)run `quloud repair` to replace \(lostCount == 1 ? "it" : "them")")
         }
         if let chunksWithoutReplica, chunksWithoutReplica > 0 {
+            let text =
+                onlyStore == nil
+                ? "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no replica left"
+                : "\(HumanText.count(chunksWithoutReplica, "chunk is", "chunks are")) lost"
             return Failure(
-                .loss, "\(HumanText.count(chunksWithoutReplica, "chunk has", "chunks have")) no replica left",
+                .loss, text,
                 hint: "\(wait)run `quloud repair` to upload them again from this machine")
         }
         if !unaskedHolders.isEmpty {
@@ -131,7 +146,7 @@ extension AuditReport {
         }
         if undecided > 0 {
             return Failure(
-                .partly, "\(HumanText.count(undecided, "replica was", "replicas were")) not proved",
+                .partly, "\(HumanText.count(undecided, "\(noun) was", "\(noun)s were")) not proved",
                 hint: "run `quloud status` to see what to do, then run `quloud audit` again")
         }
         guard !slow.isEmpty else { return storeShortfall }

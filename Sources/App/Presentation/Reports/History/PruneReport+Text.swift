@@ -35,7 +35,8 @@ extension PruneReport {
             ? "holders keep pruned data until its deletion lock of \(span) ends ([owner] deletion_lock), then for some days "
                 + "in their trash; until then no space is freed, and `quloud undelete` still works\nto free the space "
                 + "now, ask the holder to run `quloud holdings unlock NAME`, then run `quloud prune --unfinished`"
-            : "offline holders will release their replicas when they are back online"
+            : "a holder releases the rest once it is online and any earlier deletion lock has ended; [owner] "
+                + "deletion_lock = 0 does not lift the lock on data that was stored before"
     }
 
     private var table: String {

@@ -4,7 +4,7 @@ import QuloudServices
 extension InviteReport {
     /// What to say to the friend.
     package func text(_ time: TimeText, withCode: Bool) -> String {
-        let command = "quloud join \(Wording.argument(address)) \(code)"
+        let command = "sudo quloud join \(Wording.argument(address)) \(code)"
         let picture = withCode ? "\n" + (QRCode(command)?.terminalText ?? "") : ""
         let limit =
             isTicket
@@ -77,7 +77,7 @@ extension AdmitReport {
         for (place, list) in [("over the internet", addresses), ("on the same LAN or VPN", localAddresses)]
         where !list.isEmpty {
             let options = list.map { "--from " + Wording.argument($0) }.joined(separator: " ")
-            lines.append("\nFor a friend \(place):\n\n    quloud recover \(options)")
+            lines.append("\nFor a friend \(place):\n\n    sudo quloud recover \(options)")
         }
         if let hint { lines.append("\nIf your friend cannot connect over the internet, \(SafeText.line(hint)).") }
         return lines.joined(separator: "\n")

@@ -45,6 +45,15 @@ extension RestoreReport {
             + "as of \(time.date(takenAt)), into \(target) in \(HumanText.duration(took))"
     }
 
+    /// The command for what the restore helper has refused, and what that command leaves undone.
+    package var rootRemedy: String? {
+        guard let rootCommand else { return nil }
+        guard incomplete > 0, !rootCommand.contains(" --overwrite ") else { return "`\(rootCommand)`" }
+        // The option is not part of the command, because the user has chosen to keep files that differ.
+        return "`\(rootCommand)`; to correct the attributes of files that are already there, add --overwrite, "
+            + "which also replaces files that differ"
+    }
+
     /// Why not everything is there as it was; nil when it is.
     package var shortfall: Failure? {
         var parts: [String] = []
@@ -58,7 +67,7 @@ extension RestoreReport {
         guard !parts.isEmpty else { return caveats?.shortfall ?? shrunk?.shortfall }
         return Failure(
             .partly, parts.joined(separator: "; "),
-            hint: rootCommand.map { "everything else was restored exactly; for the rest, run `\($0)`" }
+            hint: rootRemedy.map { "everything else was restored exactly; for the rest, run \($0)" }
                 ?? "see the warnings for the paths and what to do; everything else was restored exactly")
     }
 }

@@ -34,9 +34,8 @@ extension [StoreStatus] {
         filter { !$0.isReadOnly }.map { "\(SafeText.line($0.name)) \($0.shortState)" }.joined(separator: "; ")
     }
 
-    /// Of the stores that could not be used. One that is away is no failure.
+    /// Of the stores that could not be used.
     var shortfall: Failure? {
-        let failed = filter { $0.problem != nil && !$0.isReadOnly }
         let messages = failed.map { ($0.state == .failed ? "store \($0.name): " : "") + ($0.problem ?? "") }
         return failed.first.map { Failure(.partly, messages, hint: $0.hint) }
     }
@@ -116,7 +115,8 @@ extension StoreStatus {
     package func ejection(_ time: TimeText) -> String {
         let name = SafeText.line(name)
         guard state != .unplugged else { return "\(name) is not plugged in" }
-        let age = currentAt.map { "was last up to date \(time.ago($0))" } ?? "has no complete replica yet"
+        let age =
+            currentAt.map { "is behind, and was last up to date \(time.ago($0))" } ?? "has no complete replica yet"
         let hasCaveat = lackingChunks > 0 || staleSince != nil || rehearsalFailedAt != nil || hasNoSnapshot == true
         let current = hasCaveat ? "has " + currentState(time) : "is up to date"
         let content = isReadOnly ? "is closed" : isAhead == true ? Self.ahead : isCurrent ? current : age
