@@ -11,7 +11,7 @@ SCHEMA = json.loads((Path(__file__).resolve().parents[2] / "docs/reference/outpu
 CLOSED = {name: part | {"additionalProperties": False} if "properties" in part else part
           for name, part in SCHEMA["$defs"].items()}
 # They print content of their own, or a few values that are no report.
-WITHOUT_REPORT = "version", "help", "completions", "metrics", "config example", "room example", "log query", "log tail"
+WITHOUT_REPORT = ("version", "help", "completions", "metrics", "config example", "room example", "log query", "log tail")
 FORMER_NAMES = {"heal": "repair", "grant": "quota"}
 
 mismatches, checked = set(), set()

@@ -42,9 +42,10 @@ class Fleet:
         """What it prints. Any other status is a failure, and so is a minute without an end."""
         done = subprocess.run(command, input=given, capture_output=True, text=True, cwd=self.folder,
                               env=self.environment, timeout=60)
+        line = " ".join(map(str, command))
         if done.returncode != status:
-            raise Failed(f"{' '.join(command)} ended with status {done.returncode}\n{done.stdout}{done.stderr}")
-        expect_within_limits(" ".join(command), done.stdout + done.stderr)
+            raise Failed(f"{line} ended with status {done.returncode}\n{done.stdout}{done.stderr}")
+        expect_within_limits(line, done.stdout + done.stderr)
         return done.stdout
 
     def start(self, name, command, until):

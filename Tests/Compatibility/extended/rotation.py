@@ -39,21 +39,23 @@ def join_shares(net):
     same("the phrase", read(f"{folder}/words").split(), net.expected["words"])
 
 
-def recover(net, members):
-    """A new machine takes the place of `host`."""
+def recover(net, members, words=None, source=None):
+    """A new machine takes the place of `host`. Without a `source`, it starts the broker and asks the members."""
     lost = net["host"]
     lost.stop()
     shutil.rmtree(lost.folder)
     new = net.nodes["host"] = Node(net.root, "host", net.program)
-    new.extra, new.port = {**UNSAFE, **SHARED}, lost.port
-    line = f"recover --words-file - --data-dir {new.data} --listen 127.0.0.1:{new.port} --wait 1m"
+    new.extra, new.port = UNSAFE | ({} if source else SHARED), lost.port
+    source = source or f"--listen 127.0.0.1:{new.port} --wait 1m"
+    line = f"recover --words-file - --data-dir {new.data} {source}"
     # The whole cluster restarts here, which is slow under an emulator.
     limit = 600
-    words = " ".join(net.expected["words"])
+    words = " ".join(words or net.expected["words"])
     with ThreadPoolExecutor() as beside:
-        recovery = beside.submit(do, new, line, "recover --listen", stdin=words, seconds=limit)
+        recovery = beside.submit(do, new, line, f"recover {source.split()[0]}", stdin=words, seconds=limit)
         others = [net[name] for name in members]
         until("the recovery ends", lambda: keep_running(others) or recovery.done(), limit + 10)
-        recovery.result()
+        report = recovery.result()
     modest(new)
     net.start("host")
+    return report

@@ -1,6 +1,6 @@
 """The routes that change sets, channels, snapshots, members, trustees and rooms. Each must succeed."""
 
-from fabric import read
+from fabric import read, write
 from story import PASSWORD, ROOM
 
 from . import web
@@ -10,13 +10,18 @@ def await_jobs(browser):
     browser.await_answer("jobs", lambda jobs: all(job["isDone"] for job in jobs))
 
 
-def settings(browser):
+def settings(net, browser):
     browser.change("sets/edit", name="music", values={"keep.daily": ["14"]}, password=PASSWORD)
     browser.change("sets/remove", name="music")
     browser.change("channels/remove", name="phone")
     # The record has the fields of a recovered channel, because release 0.3.0 brought the removed one back.
     url = f"http://127.0.0.1:{web.CHANNEL_PORT}/topic"
     browser.change("channels/add", name="tablet", values={"ntfy": [url]}, secret=web.SECRET)
+    # It also has a file that the recovery misses. Secrets come back now, but this file is too large to save.
+    host = net["host"]
+    excludes, line = f"{host.folder}/excludes", 'name = "shrinking"\n'
+    write(excludes, "# padding\n" * 100_000)
+    write(host.config, read(host.config).replace(line, f'{line}exclude_file = "{excludes}"\n'), 0o600)
     browser.ask("POST", "reload")
     browser.settings()
 
@@ -74,4 +79,4 @@ def tour(net, browser):
     trustees(net, browser)
     rooms(net, browser)
     members(net, browser)
-    settings(browser)
+    settings(net, browser)

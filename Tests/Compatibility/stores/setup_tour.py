@@ -9,7 +9,8 @@ from story import PASSWORD
 from . import solo, web
 
 
-def set_up(net, name, port, what, **request):
+def begin(net, name, port, what, **request):
+    """Leaves the wizard on its last page."""
     node = Node(net.root, name, net.program)
     node.extra = UNSAFE | {
         "QULOUD_NODE_DATA_DIR": node.data,
@@ -25,10 +26,18 @@ def set_up(net, name, port, what, **request):
     if state["phase"] == "failed":
         raise Wrong(f"the setup {what}: {state['problem']}")
     browser.ask("GET", "setup", shown=f"setup {what}")
+    return node, browser
+
+
+def finish(node, browser):
     browser.ask("POST", "setup/finish")
     node.started()
     browser.settings()
     return node, browser
+
+
+def set_up(net, name, port, what, **request):
+    return finish(*begin(net, name, port, what, **request))
 
 
 def create_and_join(net):

@@ -62,22 +62,23 @@ def check(net):
     same("the stores", described(net["solo"]), net.expected["stores"])
 
 
-def prove(net):
-    for name in "usb", "cloud":
+def prove(net, names=("usb", "cloud")):
+    for name in names:
         report = do(net["solo"], f"audit --node {name}", "audit of a store")
         same(f"the audit of {name} proves everything ({report})", 0 < report["valid"] == report["challenged"], True)
-    same("chunks that the stores lack", [one["lackingChunks"] for one in do_all(net["solo"], "stores")], [0, 0])
+    lacking = {one["name"]: one["lackingChunks"] for one in do_all(net["solo"], "stores")}
+    same("chunks that the stores lack", [lacking[name] for name in names], [0] * len(names))
 
 
-def recover(net, store):
+def recover(net, store, place=None, ok=(0,)):
     """A new machine takes the place of `solo`, and has only the phrase and one store."""
     net["solo"].stop()
     shutil.rmtree(net["solo"].folder)
     new = net.nodes["solo"] = Node(net.root, "solo", net.program)
     new.extra = dict(UNSAFE)
-    place = f"{net.root}/usb" if store == "disk" else f"{BUCKET} {access(net)}"
+    place = place or (f"{net.root}/usb" if store == "disk" else f"{BUCKET} {access(net)}")
     line = f"recover --words-file - --data-dir {new.data} --from {place}"
-    do(new, line, f"recover --from a {store}", stdin=" ".join(net.expected["words"]))
+    report = do(new, line, f"recover --from a {store}", stdin=" ".join(net.expected["words"]), ok=ok)
     modest(new)
     net.start("solo")
     same(
@@ -86,6 +87,7 @@ def recover(net, store):
         sorted((one["name"], one["node"]) for one in net.expected["stores"]),
     )
     same("the recovered sets", sets(new), net.expected["sets"])
+    return report
 
 
 def take_up_disk(net):

@@ -29,10 +29,13 @@ def date(top, seconds):
         os.utime(path, (seconds, seconds), follow_symlinks=False)
 
 
-def store(net):
+def store(net, large=False):
+    """With `large`, the restore adds a file whose beginning it would keep after an interruption."""
     top = f"{net.root}/site"
     for name in "index.html", "same.html", "lost/page.html":
         write(f"{top}/{name}", f"the saved {name}\n")
+    if large:
+        write(f"{top}/lost/film.mkv", b"scene" * (2 << 20))
     date(top, 1_700_000_000)
     saved, made = listing(top), net["solo"].one("backup", top)["snapshot"]
     shutil.rmtree(f"{top}/lost")
@@ -70,8 +73,8 @@ def relocate(net):
     while rest:
         size, _ = HEADER.unpack_from(rest)
         step, rest = json.loads(rest[HEADER.size :][:size]), rest[HEADER.size + size :]
+        step = json.loads(json.dumps(step).replace(old, net.root))
         (entry,) = step.values()
-        entry["_0"] = net.root + entry["_0"].removeprefix(old)
         if "inode" in entry:
             entry["inode"] = os.lstat(entry["_0"]).st_ino
         if "_1" in entry:

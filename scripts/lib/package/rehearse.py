@@ -21,7 +21,7 @@ sys.path.insert(0, str(Path(__file__).parent))
 import confinement  # noqa: E402
 from fleet import check, make_files, same  # noqa: E402
 from fleet import Failed as NotSo  # noqa: E402
-from machine import Failed, Machine, debian, private_network, why_not  # noqa: E402
+from machine import Failed, Machine, debian, private_network, run, why_not  # noqa: E402
 
 DATA = "/var/lib/quloud"
 INSTALL = "apt-get install --yes --no-install-recommends"
@@ -36,8 +36,16 @@ def words_in(shown):
     return " ".join(words)
 
 
+def has_setup_mode(package):
+    """Release 0.2, whose package has the version 0.1.0, is the only one without."""
+    return not run("dpkg-deb", "--field", package, "Version").startswith("0.1.")
+
+
 def is_installed(machine, package):
-    """The previous release, which has no setup mode."""
+    if has_setup_mode(package):
+        machine.uses_any_page_port()
+        machine.does(f"{INSTALL} /root/{package.name}")
+        return
     machine.does(f"{INSTALL} /root/{package.name}")
     check("inactive" in machine.does("systemctl is-active quloud", status=3) and
           "enabled" in machine.does("systemctl is-enabled quloud") and
@@ -48,7 +56,7 @@ def is_installed(machine, package):
 
 def begins(hub, garden):
     """Two friends, as README has it."""
-    # The previous release neither bundles nats-server nor depends on it.
+    # Release 0.2 neither bundles nats-server nor depends on it.
     hub.does(f"{INSTALL} nats-server")
     made = hub.does("quloud init --listen 0.0.0.0:4222 --quorum 1")
     check("systemctl start quloud" in made, "quloud init says how the service is started")
@@ -61,7 +69,7 @@ def begins(hub, garden):
           "the node may read every file, and nothing else that root may")
     hub.does("quloud invite garden --ticket >/root/invitation")
     code = re.search(r"quloud join (\S+) (\S+)", hub.does("cat /root/invitation"))[2]
-    # The previous release prints the invitation before its host is ready for the guest.
+    # Release 0.2 prints the invitation before its host is ready for the guest.
     garden.does_at_last(f"quloud join {ADDRESS} {code} --quorum 1")
     garden.does("systemctl start quloud")
     garden.does_at_last("quloud status >/dev/null || [ $? = 3 ]")
@@ -178,11 +186,7 @@ def play(start, package, older):
     """`start` makes a machine with a name."""
     hub, garden = machines = start("hub"), start("garden")
     for machine in machines:
-        if older != package:
-            is_installed(machine, older)
-        else:
-            machine.uses_any_page_port()
-            machine.does(f"{INSTALL} /root/{package.name}")
+        is_installed(machine, older)
     words = begins(hub, garden)
     documents = "home/ada/Documents"
     for machine in machines:
@@ -190,6 +194,7 @@ def play(start, package, older):
         restores(machine, documents, machine.root / documents)
     for machine in machines:
         is_upgraded(machine, package, documents)
+        restores(machine, documents, machine.root / documents)
     runs_its_broker(hub)
     hook_runs(garden)
     original = (hub.root / documents).rename(hub.root.parent / "originals")

@@ -1,6 +1,6 @@
 """Installs and upgrades the package under a real systemd, and sets the node up as a browser does.
 
-Usage: rehearse_setup.py PACKAGE OLDER-PACKAGE
+Usage: rehearse_setup.py PACKAGE OLDER-PACKAGE...
 
 Each story has a machine and a network of its own, so that the web UI gets its usual port.
 """
@@ -132,11 +132,13 @@ def not_allowed_to_start(machine: Machine, package: Path, _older: Path) -> None:
     expect(advice in said and link_in(machine.does(advice)), "if policy forbids the start, apt says what to run", said)
 
 
-STORIES = set_up_in_a_browser, set_up_by_command, upgraded_with_a_node, upgraded_without_a_node, not_allowed_to_start
+Story = Callable[[Machine, Path, Path], None]
+STORIES = set_up_in_a_browser, set_up_by_command, not_allowed_to_start
+UPGRADES = upgraded_with_a_node, upgraded_without_a_node
 
 
-def play(story: Callable[[Machine, Path, Path], None], template: Path, package: Path, older: Path) -> bool:
-    print(story.__name__.replace("_", " "), flush=True)
+def play(story: Story, template: Path, package: Path, older: Path) -> bool:
+    print(story.__name__.replace("_", " "), *[f"({older.name})"] * (older != package), flush=True)
     network, machine = private_network(), None
     folder = Path(tempfile.mkdtemp(prefix="quloud-package-", dir="/var/tmp"))
     try:
@@ -155,16 +157,17 @@ def play(story: Callable[[Machine, Path, Path], None], template: Path, package: 
     return True
 
 
-def main(package: Path, older: Path) -> int:
+def main(package: Path, *olders: Path) -> int:
     if reason := why_not():
         print(f"not played: {reason}")
         return 77
-    template = debian(ROOT / ".build/package", ["nats-server"], [package, older])
+    template = debian(ROOT / ".build/package", ["nats-server"], [package, *olders])
     # The same package twice means that this Debian has no older one.
-    stories = [story for story in STORIES if older != package or not story.__name__.startswith("upgraded")]
-    outcomes = [play(story, template, package, older) for story in stories]
+    plays: list[tuple[Story, Path]] = [(story, package) for story in STORIES]
+    plays += [(story, older) for older in olders if older != package for story in UPGRADES]
+    outcomes = [play(story, template, package, older) for story, older in plays]
     return 0 if all(outcomes) else 1
 
 
 if __name__ == "__main__":
-    sys.exit(main(*map(Path, sys.argv[1:])) if len(sys.argv) == 3 else __doc__)
+    sys.exit(main(*map(Path, sys.argv[1:])) if len(sys.argv) >= 3 else __doc__)
