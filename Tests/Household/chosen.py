@@ -47,7 +47,9 @@ def story(internet):
 
     def a_set_is_suspended_and_renamed():
         nas.sudo("quloud sets suspend films")
-        nas.sudo("quloud status").says("films is suspended")
+        # The node saves the changed settings under a new catalog head, and is not green until that is stored.
+        eventually("status is green", lambda: nas.sudo("quloud status", None).status == 0)
+        nas.sudo("quloud status", None).says("films is suspended")
         nas.sudo("quloud sets resume films")
         nas.sudo("quloud sets rename films documents", 2).says("already exists")
         nas.sudo("quloud sets rename films movies")

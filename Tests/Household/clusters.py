@@ -11,7 +11,7 @@ import readme
 import three_hosts
 import versions
 from machine import Machine
-from story import eventually, expect
+from story import eventually, expect, variant
 from three_hosts import await_whole, findings, hub_status, states
 
 
@@ -53,6 +53,7 @@ def faults(internet, is_current):
         peers.back_up(garden).restore()
         garden.sudo("quloud doctor", (0, 3)).says("all 3 hosts of the cluster are online")
 
+    @variant
     def the_founder_is_recovered_into_its_cluster():
         hub.destroy()
         new = Machine(hub.home, "hub")

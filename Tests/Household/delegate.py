@@ -163,6 +163,7 @@ class Absence:
         eventually("garden has the new list", lambda: self._given()["isCurrent"])
         self.chunks = self._held()["chunks"]
         expect(self.chunks > before > 0, "the list has grown")
+        expect("hasOldSettings" not in self._given(), "the token has the current settings")
         self.laptop.sudo("quloud doctor", None).says("repair token given to garden")
         self.garden.sudo("quloud doctor", None).says("repair token held for laptop")
 
@@ -183,6 +184,7 @@ class Absence:
     def the_owner_proves_the_new_copies_when_it_returns(self):
         self.laptop.sudo("quloud config set audit.grace 3d")
         readme.start(self.laptop)
+        expect(self._given().get("hasOldSettings"), "the token is known to have the earlier grace")
         restored = self._held()["restored"]
         eventually(f"holders have proved all {restored} copies", lambda: restored == proved(self.laptop))
         self.laptop.sudo("quloud friends lost shed")

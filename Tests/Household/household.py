@@ -81,12 +81,12 @@ import web_restore
 import web_ui
 from fleet import Failed
 from network import Internet
-from story import PATIENCE, Skipped, transcript
+from story import PATIENCE, Skipped, is_wanted, transcript
 
 # A story sets up its machines, and then yields its tests. A test that fails does not keep the next from running.
 # The longest come first, so that the others run while those wait.
 STORIES = {
-    "lifetime": lifetime.short_form,
+    "lifetime": lifetime.short_form, "first-weeks": lifetime.first_weeks,
     "rooms": rooms.story, "tour": tour.story, **clusters.STORIES, "tables": tables.story, **strangers.STORIES,
     "store-states": store_states.story, "member-disk": member_disk.story, "chosen": chosen.story,
     **all_sources.STORIES, **old_phrase.STORIES,
@@ -112,20 +112,18 @@ STORIES = {
 }
 # Not part of --all: scripts/lifetime and scripts/bench run them.
 ON_REQUEST = {"lifetime-long": lifetime.long_form, "lifetime-restic": lifetime.beside_restic}
-# One story for each feature.
+# One story for each feature. The longest come first.
 SHORT_FORM = [
-    "lifetime", "outsiders",
-    "store-states", "rooms", "tour", "open-network", "cluster-current", "tables", "host-off", "delegate", "takeover", "web-ui", "questions", "jobs",
-    "service", "lan", "programs", "lost-host-manual", "lost-member-manual", "getting-started", "manual-daily", "ipv6", "mount",
-    "delegate-pieces", "own-disks", "disk-friends", "own-garage", "own-seaweedfs", "locked-bucket", "own-remote", "web-restore", "sources",
-    "restore-helper", "places", "undo", "one-port", "broker-crash",
-    "all-sources", "rehearsals", "hardening", "break-in", "full-stores", "disk-life", "rejoin-wizard",
-    "plugged-disks", "disk-in-browser", "chosen",
+    "first-weeks", "rooms", "store-states", "disk-in-browser", "cluster-current", "tables", "web-ui", "web-restore",
+    "questions", "host-off", "open-network", "outsiders", "delegate", "takeover", "sources", "own-disks", "disk-life",
+    "jobs", "hardening", "one-port", "rejoin-wizard", "break-in", "service", "lan", "programs", "chosen", "full-stores",
+    "plugged-disks", "manual-daily", "rehearsals", "restore-helper", "own-remote", "locked-bucket", "places",
+    "broker-crash", "all-sources", "undo", "getting-started", "mount",
 ]
 ISOLATED = ["unshare", "--net", "--mount", "--pid", "--fork", "--mount-proc", "--kill-child"]
 CANNOT_RUN = 77
 # For the stories whose single steps take long.
-PATIENCES = {"lifetime": 600, **dict.fromkeys(ON_REQUEST, 1800)}
+PATIENCES = {"lifetime": 600, "first-weeks": 600, **dict.fromkeys(ON_REQUEST, 1800)}
 AT_ONCE = int(os.environ.get("QULOUD_TEST_JOBS", "4"))
 PROGRAMS = "ip", "ss", "tc", "nft", "unshare", "nsenter", "setpriv", "systemd-analyze", "nats-server", "fusermount3"
 
@@ -163,7 +161,7 @@ def play(name, folder):
             print(f"ok: {name}: {title}", flush=True)
 
     def whole():
-        for test in (STORIES | ON_REQUEST)[name](internet):
+        for test in filter(is_wanted, (STORIES | ON_REQUEST)[name](internet)):
             attempt(test.__name__.replace("_", " "), test)
         for machine in internet.machines:
             if machine.node:

@@ -6,7 +6,7 @@ import versions
 import workers
 from machine import MODELS, Machine
 from openapi import Client
-from story import Skipped, eventually, expect
+from story import Skipped, eventually, expect, variant
 from workers import Maker, Worker, keeps_key_from, member, refused, switched_off
 
 MODEL, RUNTIME = f"{MODELS}/language.gguf", f"{MODELS}/llama"
@@ -63,6 +63,7 @@ def story(internet):
         anybody = Machine(hub.home, "anybody")
         anybody.namespaces.shell("ip link set eth0 down")
         for name in "lease.proof", "hidden.proof":
+            ada.write(f"~/{name}", mia.path(f"~/{name}").read_text())
             anybody.write(f"~/{name}", mia.path(f"~/{name}").read_text())
         for person in ada, mia:
             anybody.write(f"~/{person.name}.card", person.sudo("quloud contact").output)
@@ -72,9 +73,8 @@ def story(internet):
         expect(proven.get("question") is None and DATE in proven["answer"] and proven["isTPMVerified"],
                f"the proof shows the answer and hides the question: {proven}")
 
+    @variant
     def the_owner_repeats_the_inference():
-        for name in "lease.proof", "hidden.proof":
-            ada.write(f"~/{name}", mia.path(f"~/{name}").read_text())
         ada.sudo("quloud job verify lease.proof --rerun").says("gives the same answer")
         refused(ada, "quloud job verify hidden.proof --rerun", "OpeningMissing", 3)
 
@@ -85,6 +85,7 @@ def story(internet):
                == [("Mia", "work", "done", 1), ("Mia", "work", "done", 2)], f"both are listed: {jobs}")
         ada.sudo("quloud job list -v").says("lease.txt")
 
+    @variant
     def a_program_runs_a_job_and_gets_its_proof():
         client = Client(mia)
         token, other = (mia.sudo(f"quloud token create {vault} --vault {vault} --jobs").output.strip()

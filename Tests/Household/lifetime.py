@@ -462,6 +462,12 @@ def short_form(internet):
     return live(Household(internet, SHORT, Figures(internet.folder), None), events)
 
 
+def first_weeks(internet):
+    """The events with one disk, which already cross every limit."""
+    events = EVENTS[:EVENTS.index(nine_days_later_everything_restores) + 1]
+    return live(Household(internet, SHORT, Figures(internet.folder), None), events)
+
+
 def long_form(internet):
     return live(Household(internet, long_size(), Figures(internet.folder), previous_release("QULOUD_0_4", "0.4")))
 

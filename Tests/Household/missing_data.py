@@ -33,6 +33,7 @@ def story(internet):
         for address in f"0.0.0.0:{taken}", "192.0.2.1:4222":
             expect(hub.sudo(f"quloud config set broker.listen {address}", None).status != 0, "it is refused")
             expect(broker_id(hub) == before, "the broker was not restarted")
+        hub.sudo("quloud config set links.listen 192.0.2.1:4223", 2).says("not an address of this machine")
 
     def a_pause_outlasts_a_restart_and_is_no_failure():
         hub.namespaces.shell("mkdir -m 777 /srv/hooks")

@@ -166,7 +166,8 @@ class Scene:
             os.kill(server, signal.SIGSTOP)
             try:
                 silent = [crowd.enter_context(dial(self.street, self.hub.home.public, BROKER_PORT)) for _ in range(CROWD)]
-                expect(not read_line(silent[0]), "the oldest makes room")
+                # A thread of the server may still greet it before the signal has stopped them all.
+                expect(not read_line(silent[0]) or not read_line(silent[0]), "the oldest makes room")
             finally:
                 os.kill(server, signal.SIGCONT)
             told = finding(self.hub, "broker_crowded")

@@ -118,6 +118,8 @@ def story(kind, internet, is_current=False, is_long=True):
             user.sees("cannot be set up in the browser")
 
     def rclone_runs_in_a_service_of_its_own():
+        change(nas)
+        nas.sudo(backup)
         process, = eventually("one rclone runs", lambda: len(found := rclones()) == 1 and found)
         expect(process.stat().st_uid not in (0, Path(f"/proc/{nas.node.pid}").stat().st_uid), "it is another user's")
         expect(not any((process / "root" / name).exists() for name in ("home", "var", "run", "etc/quloud")),
@@ -153,6 +155,21 @@ def story(kind, internet, is_current=False, is_long=True):
     def a_rehearsal_passes():
         outcomes = [one["outcome"] for one in nas.json("quloud drill --recovery box") if "outcome" in one]
         expect(outcomes == ["passed"], f"it passes: {outcomes}")
+
+    def a_command_restores_from_a_disk_while_the_server_is_down():
+        nas.path("/srv/spare").mkdir()
+        nas.sudo("quloud stores add spare /srv/spare")
+        catches_up(nas, "spare")
+        nas.stop()
+        server.stop()
+        try:
+            nas.sudo("quloud restore latest --to /srv/from-spare")
+        finally:
+            server.start()
+            nas.start()
+        catches_up(nas, "box")
+        nas.sudo("quloud stores remove spare")
+        nas.sudo(backup)
 
     def a_full_server_fails_the_backup_until_it_has_room():
         subprocess.run(["mount", "-o", "remount,size=24m", server.data], check=True)
@@ -211,6 +228,7 @@ def story(kind, internet, is_current=False, is_long=True):
     yield a_server_that_is_down_has_lost_nothing
     yield an_audit_finds_damage_and_repair_mends_it
     yield a_rehearsal_passes
+    yield a_command_restores_from_a_disk_while_the_server_is_down
     if is_long:
         yield the_web_ui_shows_it_and_takes_no_remote
         yield a_full_server_fails_the_backup_until_it_has_room

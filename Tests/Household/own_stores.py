@@ -144,6 +144,9 @@ def story(internet):
         nas.sudo("quloud stores add other /mnt/small", 1).says("is full")
         expect(not any(nas.path("/mnt/empty").iterdir()) and not nas.path("~/quloud-store").exists(), "no folder was made")
         expect(nas.path(nas.configuration).read_text().split() == before.split(), "the configuration is as it was")
+        nas.namespaces.shell("mkdir /srv/quloud-store")
+        nas.sudo("quloud stores add near /srv", 1).says("/srv/quloud-store, which belongs to user 0")
+        nas.namespaces.shell("rm -rf /srv/quloud-store")
         nas.sudo("quloud stores add near /srv").says("on the same disk")
         nas.sudo("quloud stores remove near")
 
@@ -254,7 +257,7 @@ def story(internet):
         expect(findings(nas).get("own_store_old_phrase") == 2, "status asks for the old phrase")
         other = new_machine(internet, "other")
         vault.plug(other, mode="ro")
-        recover(other, "/mnt/usb", nas.words, 12).says("belongs to another recovery phrase")
+        recover(other, "/mnt/usb", nas.words, 12).says("(?s)belongs to another recovery phrase.*check that you entered")
         recover(other, "/srv", nas.words, 10).says("there is no store in /srv")
         expect(not other.path(other.configuration).exists() and not any(other.path("/var/lib/quloud").iterdir()), "nothing was made")
         other.sudo("quloud init")

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import stat
 import struct
 
@@ -80,6 +81,20 @@ def story(internet):
         nas.sudo(changes["rootCommand"])
         expect(nas.path("/srv/app/compose.override.yaml").exists(), "root's command restores it")
 
+    def the_advice_for_root_brings_a_capability_back():
+        program, name = nas.path("/srv/tools/probe"), "security.capability"
+        shell("install -d -o ada /srv/tools; install -o ada /etc/hosts /srv/tools/probe")
+        os.setxattr(program, name, struct.pack("<5I", 0x02000001, 1 << 13, 0, 0, 0))
+        saved = os.getxattr(program, name)
+        nas.sudo("quloud backup /srv/tools")
+        program.unlink()
+        told = nas.sudo(f"{AS_NODE} env -C / quloud restore latest --to / --undoable", 3)
+        expect(name not in os.listxattr(program), "the helper sets no capability")
+        advice = re.search(r"`sudo (quloud restore .*?)`; .* add (--\w+)", told.text)
+        expect(advice, f"the command comes with the option that it needs: {told.text}")
+        nas.sudo(" ".join(advice.groups()))
+        expect(os.getxattr(program, name) == saved, "root's restore sets it")
+
     def the_target_of_roots_restore_is_not_the_services():
         nas.sudo("quloud restore latest --to /srv/new/target")
         expect(shell("stat -c %U:%G /srv/new /srv/new/target").split() == ["root:root"] * 2, "both new folders are root's")
@@ -149,11 +164,14 @@ def story(internet):
         shell("umount /mnt/volumes/*")
 
     def an_export_leaves_another_nodes_data_directory_alone():
+        # A node with only its own disk refuses every export.
+        exporter = "--config /tmp/exporter.toml"
+        nas.sudo(f"quloud init --data-dir /srv/exporter {exporter}")
         for disk, options in ("owner", "--config /tmp/owner.toml"), ("holder", "--no-owner --config /media/holder/quloud/node.toml"):
             nas.sudo(f"quloud init --data-dir /media/{disk}/quloud {options}")
             shell(f"chown -R 1234:1234 /media/{disk}")
             before = state(nas, f"/media/{disk}")
-            for line in f"export /media/{disk} /srv/app", f"import /media/{disk}":
+            for line in f"export /media/{disk} /srv/app {exporter}", f"import /media/{disk}":
                 nas.sudo(f"quloud {line}", 2).says("is a node's data directory")
             expect(state(nas, f"/media/{disk}") == before, "nothing has changed")
 
@@ -171,6 +189,7 @@ def story(internet):
 
     yield no_login_returns_to_a_home_under_another_name
     yield a_folder_that_was_given_to_root_stays_as_it_is
+    yield the_advice_for_root_brings_a_capability_back
     yield the_target_of_roots_restore_is_not_the_services
     yield a_new_disk_takes_its_owner_and_files
     yield no_default_acl_lets_the_node_delete_later_files

@@ -17,7 +17,7 @@ import readme
 from machine import MODELS
 from network import ROOT
 from openapi import Client
-from story import Skipped, eventually, expect
+from story import Skipped, eventually, expect, variant
 
 PASSPHRASE = "walnut harbour velvet compass meadow lantern"
 # Prints for each of the test's two sockets whether it can be reached.
@@ -246,6 +246,7 @@ class Tests(Questions):
         self.owner.sudo("quloud vault index papers")
         eventually("no file has the word", lambda: not files_with(self.owner, "timbuktu"))
 
+    @variant
     def the_service_erases_old_words_a_day_later_even_while_updates_fail(self):
         self.owner.write("~/extra/code.txt", "zzqsamarkand")
         self.owner.sudo(f"quloud backup --vault papers {papers.FOLDER} ~/extra")
@@ -269,6 +270,7 @@ class Tests(Questions):
         change_indexes(self.owner, "DROP TRIGGER fault")
         readme.start(self.owner)
 
+    @variant
     def a_backup_without_the_service_reaches_readers_and_its_newest_files_win(self):
         self.owner.stop()
         self.owner.write(f"{papers.FOLDER}/sub/lease.txt", "old")
@@ -278,6 +280,7 @@ class Tests(Questions):
         self.hub.sudo("quloud vault open papers --via hub --to /srv/later", (0, 3))
         expect(self.hub.path(f"/srv/later{papers.FOLDER}/sub/lease.txt").read_text() == "newer", "Ben has the newest")
 
+    @variant
     def a_readers_search_follows_the_owners_new_root_key(self):
         question = "Who lent us the ladder?"
         self.hub.sudo("quloud vault index papers")

@@ -250,6 +250,22 @@ def host_by_command(internet):
     yield a_friend_that_was_off_returns_later_with_the_last_backup
 
 
+def host_with_public_name(internet):
+    nas, disk, _ = host_with_disk(internet)
+    take_away(nas, disk)
+    before = lose_after_one_more_backup(nas)
+
+    def a_name_that_is_set_beforehand_does_not_move_the_port():
+        new = replace(nas, disk)
+        new.write("/etc/quloud/node.toml", '[broker]\npublic_host = "hub.example"\n')
+        recover(new, "/mnt/usb", nas.words).says("hosts the lost one's network again")
+        readme.start(new)
+        expect_friend(new)
+        expect_life_goes_on(nas, new, before)
+
+    yield a_name_that_is_set_beforehand_does_not_move_the_port
+
+
 def disk_older_than_network(internet):
     nas, disk = with_disk(internet, "nas")
     nas.home.forward(BROKER_PORT, nas.address)
@@ -301,4 +317,5 @@ def member_by_command(internet):
 
 
 STORIES = {"rejoin-wizard": host_in_wizard, "rejoin-wizard-member": member_in_wizard, "rejoin-host": host_by_command,
-           "rejoin-member": member_by_command, "rejoin-old-disk": disk_older_than_network}
+           "rejoin-member": member_by_command, "rejoin-old-disk": disk_older_than_network,
+           "rejoin-named-host": host_with_public_name}

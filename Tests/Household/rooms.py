@@ -8,7 +8,7 @@ import circle
 import workers
 from circle import crash, expect_unknown, insist, report, together
 from machine import Machine
-from story import eventually, expect
+from story import eventually, expect, variant
 from workers import refused
 
 QUESTION, OPTION = "Would you lend your quincunx?", "zarzuela"
@@ -127,6 +127,7 @@ class Rooms:
         self._crash_and_expect(state="open", matched=[])
         expect(self._room(self.carl)["criteria"] == [{"name": "heating", "values": ["gas", "oil"]}], "it knows them")
 
+    @variant
     def a_tallier_and_the_host_come_back_from_their_words(self):
         self.mia = circle.replace(self.hub, self.mia)
         self.ada = circle.replace(self.hub, self.ada)

@@ -147,7 +147,8 @@ def story(internet):
             nas.write(f"/etc/quloud/{name}", password + "\n")
         cases = [("smtp://localhost:587", "right", None), ("smtps://localhost:465", "right", None),
                  ("smtp://localhost:587", "wrong", "(?i)login|password"), ("smtp://localhost:2525", "right", "TLS"),
-                 ("smtps://127.0.0.1:465", "right", "certificate")]
+                 ("smtps://127.0.0.1:465", "right", "certificate"),
+                 ("smtps://localhost:587", "right", "smtp://HOST:587")]
         for server, password, complaint in cases:
             inbox.write_text("")
             nas.sudo(f"quloud notify add mail ada@example.org --name mail --smtp {server} --smtp-user ada"

@@ -14,6 +14,16 @@ class Skipped(Exception):
     """The story cannot run on this machine, for the given reason."""
 
 
+def variant(test):
+    """Marks a test that a plain `scripts/test` leaves to `--all`. No later test may depend on it."""
+    test.is_variant = True
+    return test
+
+
+def is_wanted(test):
+    return os.environ.get("QULOUD_TEST_FORM") != "short" or not getattr(test, "is_variant", False)
+
+
 def expect(holds, what):
     if not holds:
         raise Failed(f"not so: {what}")

@@ -14,7 +14,7 @@ import readme
 import workers
 from circle import expect_unknown, insist, report
 from machine import ENGINE, Machine
-from story import eventually, expect
+from story import eventually, expect, variant
 from workers import refused
 
 BLOCK = 8192
@@ -144,6 +144,7 @@ class Tables:
         newest = [one["createdAt"] for one in self.ada.json("quloud snapshots") if "table" not in one["tags"]][-1]
         expect(self.ada.json("quloud status", (0, 3))[-1]["owner"]["lastSnapshotAt"] == newest, "a table is not the last backup")
 
+    @variant
     def a_query_works_again_after_an_evaluator_was_killed_in_it(self):
         try:
             with engine_that_hangs(self.ben):
@@ -156,6 +157,7 @@ class Tables:
                 self.ben.start()
         self._query()
 
+    @variant
     def a_backup_goes_on_while_the_engine_hangs(self):
         self.ada.sudo("quloud config set bfv.timeout 1h")
         with engine_that_hangs(self.ada):
@@ -177,12 +179,14 @@ class Tables:
         self.ada.sudo("quloud log append bfv-keys '{}'", 2).says("bfv-keys")
         expect(report(self.ada, "quloud bfv check")["tables"] == ["expenses"], "the key still fits")
 
+    @variant
     def the_table_outlives_forget_prune_and_new_keys(self):
         self.ada.sudo("quloud forget --keep-last 1 --prune")
         self.ada.sudo("quloud key rotate --reseal")
         self.ada.sudo("quloud prune")
         self._query()
 
+    @variant
     def the_table_outlives_new_words(self):
         with workers.switched_off(self.ada):
             rotating = self.ada.begin("quloud key rotate --root")
@@ -191,11 +195,13 @@ class Tables:
             rotating.type(self.ada.words[int(number) - 1]).ends()
         self._query()
 
+    @variant
     def new_words_get_new_keys_for_new_tables(self):
         self._write(self.rows)
         insist(self.ada, PUT)
         expect(len({key["hash"] for key in report(self.ada, "quloud bfv check")["keys"]}) == 2, "there is a second key")
 
+    @variant
     def a_new_machine_queries_with_the_24_words(self):
         self.ada = circle.replace(self.hub, self.ada)
         circle.give_engine(self.ada)

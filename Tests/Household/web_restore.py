@@ -13,7 +13,7 @@ from disks import Disk
 from machine import Machine
 from network import ROOT
 from own_stores import new_machine
-from story import eventually, expect
+from story import eventually, expect, variant
 from user import User
 from web_ui import one_after_another
 
@@ -108,6 +108,7 @@ class Days:
         self._press("Back", "Back up to a disk", "/mnt/usb", "Start")
         self.words = self._finish_setup()
 
+    @variant
     def the_page_is_found_by_any_usual_address(self):
         expect(self.laptop.namespaces.shell(PLAIN_VISIT.format(self.nas.address)) == "https://nas.lan:7856/\n", "http leads to https")
         for name in "nas.lan", "nas.fritz.box":
@@ -205,6 +206,7 @@ class Days:
         self.user.sees("Restore to /mnt/usb/restored Done ")
         expect(self._read("ada", f"/mnt/usb/restored{SHARE}/Rechnung") == "Rechnung\n", "the owner opens it there")
 
+    @variant
     def a_chosen_version_replaces_the_file_and_has_the_nodes_time(self):
         self.user.send("Emulation.setTimezoneOverride", timezoneId="Asia/Kathmandu")
         self.user.send("Page.reload")
@@ -263,6 +265,7 @@ class Days:
         self.nas.start()
         self.user.press("Try again")
 
+    @variant
     def databases_are_added_with_the_printed_commands(self):
         self._press("Backups", "Add a set")
         self.user.type("Name", "shops")
@@ -282,6 +285,7 @@ class Days:
         self._press("shops", "Edit", "Remove the set", "Remove")
         self.user.sees_no("shops")
 
+    @variant
     def a_network_is_left_for_a_friends(self):
         self.friend = self._install("friend", *((Disk(self.internet, name, megabytes=2000), f"/mnt/{name}") for name in ("first", "second")))
         self._press("Start a new network", "/mnt/first")
@@ -311,6 +315,7 @@ class Days:
         self.user.press("Save")
         self.user.sees(r"Replicas of your data\s+1")
 
+    @variant
     def the_friends_data_moves_to_another_disk(self):
         def packs(disk):
             return self.friend.namespaces.shell(f"find /mnt/{disk} -path '*/quloud-friends/??/*' | wc -l").strip() != "0"
@@ -327,12 +332,14 @@ class Days:
         self._visit(self.nas, "Audit now")
         self.user.sees("Audit Done ")
 
+    @variant
     def a_disk_that_root_owns_becomes_a_store(self):
         self._visit(self.friend, "Settings", "Add a disk", "/mnt/first", "Add")
         self.user.sees(r"Your store usb\s+/mnt/first")
         self.friend.namespaces.shell("test -O /mnt/first; test $(stat -c %U /mnt/first/quloud-store/key) = quloud")
         self._visit(self.nas)
 
+    @variant
     def a_share_is_opened(self):
         self.user.press("Restore")
         self.user.choose("Backup", "share")
@@ -348,6 +355,7 @@ class Days:
         found = self.friend.namespaces.shell("setpriv --reuid=ada --regid=ada --clear-groups grep -rh . /home/ada/from-nas")
         expect(found == "edited\n", "the owner of the folder reads it")
 
+    @variant
     def after_a_loss_one_button_restores_everything(self):
         saved = re.sub(r".*Thumbs.db.*\n", "", self.nas.namespaces.shell(f"cd {SHARE}; grep -r . . | sort"))
         self.nas.stop()
@@ -379,6 +387,7 @@ class Days:
         errors = [one for one in self.user.complaints() if not one.startswith("Failed to load resource")]
         expect(not errors, f"the browser has no complaints: {errors}")
 
+    @variant
     def the_command_of_the_finding_ends_the_hold(self):
         self.nas.sudo(re.search(r"(sudo quloud restore .*?)(, which|;)", self.user.text())[1])
         status = self.nas.sudo("quloud status", None).text

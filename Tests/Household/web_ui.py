@@ -8,7 +8,7 @@ import re
 import sqlite3
 
 from machine import Machine
-from story import eventually, expect
+from story import eventually, expect, is_wanted, variant
 from user import PASSWORD, User
 
 DOCUMENTS = "/home/ada/Documents"
@@ -35,7 +35,7 @@ def story(internet):
 def one_after_another(steps):
     """Each builds on the last, so the first failure ends the story instead of a wait for every later step."""
     passed = []
-    for number, step in enumerate(steps):
+    for number, step in enumerate(filter(is_wanted, steps)):
         if len(passed) == number:
             yield functools.wraps(step)(lambda step=step: passed.append(step()))
 
@@ -193,6 +193,7 @@ class Life:
         self.user.press("Recover")
         self._restore(self.garden)
 
+    @variant
     def the_host_is_lost_and_recovered(self):
         self._visit(self.hub, "Backups")
         self.user.press("Back up documents now")
@@ -207,7 +208,7 @@ class Life:
         self._restore(self.hub)
 
     def a_member_is_removed_with_the_password(self):
-        self.user.press("Members")
+        self._visit(self.hub, "Members")
         self.user.press("Manage garden")
         self.user.press("Remove: garden")
         self.user.press("Remove even if it has the only replica of some of my data")

@@ -356,8 +356,8 @@ def main():
 
 
 IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
-STORIES = [restic_history, borg_history, the_first_release_is_recognised_and_left_alone] + IS_LONG_FORM * [
-    borg_is_left_as_it_was, restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies,
+STORIES = [restic_history, the_first_release_is_recognised_and_left_alone] + IS_LONG_FORM * [
+    borg_history, borg_is_left_as_it_was, restic_mounted_from_a_relative_path, a_resumed_migration_reports_missing_copies,
     each_error_has_its_own_message, an_interrupted_password_prompt_restores_the_terminal,
     the_first_release_arrives_whole, the_groups_of_a_repository_stay_apart, the_programs_variables_hide_and_break_nothing,
 ]

@@ -140,11 +140,13 @@ def loses_a_node(machine, probed=None):
 
 
 def story(archive, folder):
+    with stick(archive, folder, "ada") as machine:
+        loses_a_node(machine, probed=[])
+    if os.environ.get("QULOUD_TEST_FORM") == "short":
+        return
     with stick(archive, folder, "root", is_old=True) as machine:
         # Without Landlock, only the other user protects.
         loses_a_node(machine, probed=["public-file"])
-    with stick(archive, folder, "ada") as machine:
-        loses_a_node(machine, probed=[])
     with stick(archive, folder, "ada", is_old=True) as machine:
         starts_a_network(machine)
         said = machine.quloud("hub", "doctor", status=None)

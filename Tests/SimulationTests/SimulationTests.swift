@@ -34,7 +34,7 @@ import Testing
     }
 
     #if DEBUG
-        private static let greenSeeds = "36"
+        private static let greenSeeds = isLongForm ? "36" : "5"
     #else
         /// Enough for the run to fail if it misses a story.
         private static let greenSeeds = "200"
@@ -49,18 +49,18 @@ import Testing
     }
 
     /// Sets in pieces, a quorum of one, and the holder of the vault's list switched off.
-    @Test(arguments: [12918, 14047]) func theHeirFindsTheVaultWhileStatusIsGreen(seed: Int) async throws {
+    @Test(.longForm, arguments: [12918, 14047]) func theHeirFindsTheVaultWhileStatusIsGreen(seed: Int) async throws {
         let run = try await simulate("--green", "--seed", "\(seed)")
         #expect(run.exit == .code(0), "\(run.output)")
     }
 
     /// A set with more copies than the node's default, recovered while one of its holders is off.
-    @Test func statusKnowsTheRedundancyOfASetAfterARecovery() async throws {
+    @Test(.longForm) func statusKnowsTheRedundancyOfASetAfterARecovery() async throws {
         let run = try await simulate("--green", "--seed", "105205")
         #expect(run.exit == .code(0) && run.output.contains("machine destroyed and replaced"), "\(run.output)")
     }
 
-    @Test func aSeedOfGreenIsTrueReplaysAfterOthers() async throws {
+    @Test(.longForm) func aSeedOfGreenIsTrueReplaysAfterOthers() async throws {
         let alone = try await simulate("--green", "--seed", "3")
         let digest = alone.output.split(separator: "\n").first { $0.hasPrefix("digest:") }?.split(separator: " ").last
         let together = try await CapturedRun.run(
@@ -94,7 +94,8 @@ import Testing
     }
 
     /// Over a whole year: `scripts/simulate --quiet`.
-    @Test(arguments: ["1", "2", "3"]) func ordinaryLifeRaisesNoAlarm(household: String) async throws {
+    @Test(arguments: isLongForm ? ["1", "2", "3"] : ["1"])
+    func ordinaryLifeRaisesNoAlarm(household: String) async throws {
         let run = try await simulate("--quiet", isLongForm ? "30" : "5", household)
         #expect(run.exit == .code(0) && run.output.contains("no alarm"), "\(run.output)")
     }

@@ -10,7 +10,7 @@ quloud_build_packages=(
 quloud_run_packages=(nats-server python3 fuse3)
 # What fetching from PyPI needs, what searches the models of the protocol, a file system that knows less than
 # others, what patterns are compared with, and a browser for the page.
-quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs e2fsprogs git patch dbus avahi-daemon avahi-utils iproute2 chromium)
+quloud_test_packages=(python3-pip ca-certificates spin exfat-fuse exfatprogs e2fsprogs git patch dbus avahi-daemon avahi-utils iproute2 chromium-headless-shell)
 # Kinds of mounts that a backup may cross.
 quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 # Programs that read what dump writes, and a file system to restore onto.

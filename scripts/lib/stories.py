@@ -22,19 +22,24 @@ TESTS = HERE.parents[1] / "Tests"
 # Debian's own interpreter, which sees the modules that apt installs.
 PYTHON = "/usr/bin/python3", "-B"
 CANNOT_RUN = 77
-TIME_LIMIT = 45 * 60
 COUNT = re.compile(r"(\d+) passed, (\d+) failed(?:, (\d+) skipped)?")
 # With the indented lines that give the reason.
 FAILURE = re.compile(r"^FAILED.*(?:\n +.*)*", re.MULTILINE)
 IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
+# The lifetime story shares the cores with five others.
+TIME_LIMIT = (90 if IS_LONG_FORM else 45) * 60
 SHORT_RECORDS = "db7b956.tar.gz", "db7b956-stores.tar.gz", "db7b956.txt"
 OTHER_SUITES = {
-    "MigrationTests": "Migration/migration.py", "BFVEngineTests": "BFV/bfv.py", "PackageTests": "Package/bundling.py",
-    "ArchiveTests": "Package/archive.py", "ImageTests": "Package/image.py",
+    "MigrationTests": "Migration/migration.py", "PackageTests": "Package/bundling.py", "ImageTests": "Package/image.py",
     "ImageNameTests": "Package/image_names.py", "MailTests": "Text/mail.py", "UserTextStory": "Text/user_text.py",
-    "BuildCacheTests": "Scripts/build_cache_tests.py", "RunnerTests": "Scripts/runner_tests.py",
+    "RunnerTests": "Scripts/runner_tests.py",
     "LintTests": "Scripts/lint_tests.py", "ManualPageTests": "Package/manual_pages.py",
 }
+LONG_SUITES = {
+    "BuildCacheTests": "Scripts/build_cache_tests.py", "BFVEngineTests": "BFV/bfv.py", "ArchiveTests": "Package/archive.py",
+}
+# Started last, these would run on alone while a core is idle.
+SLOW = re.compile(r"CompatibilityTests/surfaces/|ImageTests|EndToEndTests\.PageTests")
 # No Swift test runs clusters or delegates in real processes. For the rest, the end-to-end suites cover the same code.
 SANITIZED = re.compile(r"HouseholdTests/(cluster-|takeover|delegate)")
 
@@ -62,7 +67,7 @@ def python_stories() -> Iterator[Story]:
                 # QULOUD_OLD is release 0.2, for the households. It cannot run the nodes of a later fixture.
                 command = ["env", "-u", "QULOUD_OLD", *PYTHON, str(TESTS / "Compatibility" / script), str(record)]
                 yield Story(f"CompatibilityTests/{folder}/{record.name}", command)
-    for name, script in OTHER_SUITES.items():
+    for name, script in (OTHER_SUITES | LONG_SUITES if IS_LONG_FORM else OTHER_SUITES).items():
         yield Story(name, [*PYTHON, str(TESTS / script)])
 
 
@@ -143,6 +148,7 @@ def main() -> None:
     options, selection = parser.parse_known_args()
     stories = [story for story in python_stories() if is_selected(story.name, selection)]
     stories += swift_stories(options.bundle, selection)
+    stories.sort(key=lambda story: not SLOW.match(story.name))
     total = Tally()
     with ThreadPoolExecutor(int(os.environ["QULOUD_TEST_JOBS"])) as pool:
         for tally in pool.map(lambda story: run(story, options.verbose), stories):
