@@ -166,6 +166,10 @@ import Testing
             let said = try await node.run(command).text
             #expect(said.contains("newer snapshots may be missing"), "\(command): \(said)")
         }
+        for choice in ["latest", "--all"] {
+            let said = try await node.run("restore", choice, "--dry-run", "--to", site.folder.path + "/back").text
+            #expect(said.contains("is an old copy"), "\(choice): \(said)")
+        }
         await node.stop()
 
         let report = try await node.run("recover", "--words-file", site.words, "--json").object(RecoverReport.self)

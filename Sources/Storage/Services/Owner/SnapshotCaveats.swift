@@ -147,7 +147,7 @@ extension SnapshotChoice {
                 + "lacks; to get them, restore it too"
             emit(.note(NoteReport(isWarning: true, subject: "snapshot \(snapshot.id.short)", text: text)))
         }
-        if isLatest, let problem = owner.history.problem {
+        if isLatest, let problem = try await owner.historyProblem() {
             emit(OperationEvent(Note(.restoreOutdated, subject: "snapshot \(snapshot.id.short)", problem)))
         }
         return caveats

@@ -32,7 +32,8 @@ extension RestoreRequest {
         guard !steps.isEmpty else { throw SnapshotChoice.noSnapshots }
         return steps.enumerated().map { index, step in
             RestorePart(
-                choice: SnapshotChoice(snapshot: step.snapshot, paths: step.paths),
+                // One warning of an outdated catalog is enough.
+                choice: SnapshotChoice(snapshot: step.snapshot, paths: step.paths, isLatest: index == 0),
                 name: Wording.enumeration(RestorePlan.names(of: step, among: steps)),
                 overlap: Overlap(of: step, with: Array(steps[..<index]), owner))
         }

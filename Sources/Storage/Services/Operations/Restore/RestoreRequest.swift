@@ -155,7 +155,7 @@ package struct RestoreRequest: Operation {
     func warnOfNewer(than snapshot: Snapshot, of owner: OwnerService, unlessKnown: Bool = true, emit: @escaping Emit)
         async throws
     {
-        guard !unlessKnown || owner.history.problem == nil else { return }
+        if unlessKnown, try await owner.historyProblem() != nil { return }
         do {
             try await owner.compareHistory(forReading: true)
         } catch let error as HistoryError {
