@@ -19,7 +19,11 @@ enum ScriptRuntime {
     {
         try await withTemporaryFolder { folder in
             mkdir("\(folder)/runtime", 0o755)
-            try write("#!/usr/bin/python3\n\(script)\n", to: "\(folder)/runtime/llama-completion", permissions: 0o755)
+            // A file that this process writes could still be open in a forked child, and could not be run then.
+            try write("#!/usr/bin/python3\n\(script)\n", to: "\(folder)/script")
+            let copy = try await CapturedRun.run(
+                "/usr/bin/install", ["\(folder)/script", "\(folder)/runtime/llama-completion"])
+            try #require(copy.exit == .code(0))
             let sandbox = LlamaSandbox(runtime: "\(folder)/runtime", threads: 1, cache: "\(folder)/models") {
                 try await SQLiteTextIndex.open(at: nil)
             }
