@@ -68,6 +68,8 @@ extension HolderContext {
     func renewer(_ sender: NodeID?) async throws -> Renewer? {
         guard let sender else { return nil }
         let tag = keys.memberTag(sender)
+        // The blobs that it takes over name only the lost machine.
+        members.note(sender, as: tag)
         guard settings.isForStrangers else { return Renewer(tag: tag, own: [tag], left: .max, overhead: 0) }
         // Leases are renewed whether or not the host answers.
         let isKnown = (try? await quotaGroups.learn([sender], time: time)) != nil
