@@ -40,7 +40,7 @@ import Testing
     }
 
     @Test func aRenewalTakesOverOnlyWhatFits() {
-        var renewer = Renewer(tag: [2], own: [[1], [2]], left: 250, overhead: 10)
+        var renewer = Renewer(node: new, tag: [2], own: [[1], [2]], left: 250, overhead: 10)
         let tags = [3, 3, 3, 1].map { (tag: UInt8) -> [UInt8]? in
             var holding = Holding(
                 key: HoldingKey(old.value), chunk: ChunkID(old.value), size: 50, storedSize: 100, sealedTerms: [],

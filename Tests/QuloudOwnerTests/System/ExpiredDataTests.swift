@@ -36,6 +36,27 @@ extension SystemTests {
             }
         }
 
+        @Test func aRecoveredMemberIsNamedOnceItHasTakenOverItsChunks() async throws {
+            try await World.with(holders: 1) { world, holders in
+                let context = holders[0].context
+                let (lost, recovered, idle) = (NodeID.numbered(71), NodeID.numbered(72), NodeID.numbered(73))
+                let owner = try world.owner(connection: world.fabric.owner(as: lost)) { $0.quorum = 1 }
+                owner.tree.write("/home/file", SeededEntropy(seed: 1).bytes(200_000))
+                try await owner.backup()
+                let heir = try world.owner(connection: world.fabric.owner(as: recovered)) { $0.quorum = 1 }
+                _ = try await heir.recover()
+                let chunks = try await heir.handles(of: holders[0].holdings().map(\.chunk))
+                _ = try await NodeRequests(heir.context).renew(chunks, at: holders[0].id)
+                #expect(try await MemberHoldings.all(in: context).map(\.node) == [recovered])
+
+                // Node ids cost nothing, so one that proves no chunk is not remembered.
+                let other = try world.owner(2, connection: world.fabric.owner(as: idle))
+                let claimed = chunks.map { ChunkHandle($0.id, in: other.context.keys.own.epoch) }
+                _ = try await NodeRequests(other.context).renew(claimed, at: holders[0].id)
+                #expect(context.members.node(tagged: context.keys.memberTag(idle)) == nil)
+            }
+        }
+
         @Test func expiredDataMakesWayForANewBackupAndOnlyAsFarAsNeeded() async throws {
             try await World.with(holders: 0) { world, _ in
                 let holder = try await world.join(1) { $0.capacityBytes = 6 << 20 }

@@ -68,19 +68,21 @@ extension HolderContext {
     func renewer(_ sender: NodeID?) async throws -> Renewer? {
         guard let sender else { return nil }
         let tag = keys.memberTag(sender)
-        // The blobs that it takes over name only the lost machine.
-        members.note(sender, as: tag)
-        guard settings.isForStrangers else { return Renewer(tag: tag, own: [tag], left: .max, overhead: 0) }
+        guard settings.isForStrangers else {
+            return Renewer(node: sender, tag: tag, own: [tag], left: .max, overhead: 0)
+        }
         // Leases are renewed whether or not the host answers.
         let isKnown = (try? await quotaGroups.learn([sender], time: time)) != nil
         let left = isKnown ? grantLeft(to: sender, try await index.usageByMember()) : 0
-        return Renewer(tag: tag, own: Set(quotaTags(of: sender)), left: left, overhead: settings.overhead(of: 1))
+        let own = Set(quotaTags(of: sender))
+        return Renewer(node: sender, tag: tag, own: own, left: left, overhead: settings.overhead(of: 1))
     }
 }
 
 /// A node that renews a holding takes it over, since its owner may be on another machine now. A stranger takes over
 /// only what fits into its quota, or a second seat could empty the first one's again and again.
 struct Renewer {
+    let node: NodeID
     let tag: [UInt8]
     let own: Set<[UInt8]>
     var left: Int64

@@ -193,6 +193,10 @@ package struct AnswerQuestions: Sendable {
             }
         }
         if !changed.isEmpty { try await context.index.commit(changed) }
+        // The blobs that it has taken over name only the lost machine.
+        if let renewer, changed.contains(where: { $0.memberTag == renewer.tag }) {
+            context.members.note(renewer.node, as: renewer.tag)
+        }
         return answers
     }
 
