@@ -91,6 +91,22 @@ import Testing
         }
     }
 
+    @Test func aDiskLearnsOfANewMemberBeforeItIsEjected() async throws {
+        try await ChoosingHome.with(holders: 1) { choosing, home in
+            try await home.backUp("docs")
+            try await home.addHolder()
+            try await home.lookAround()
+            #expect(try await home.perform(EjectStoreRequest("usb")).isCurrent)
+            let owner = try await choosing.owner
+            let named = try await NamedSources(owner.context).logged() ?? []
+            #expect(named.contains { $0.id == home.holders[1].keys.id })
+
+            let head = try await home.catalog.head()
+            try await owner.saveSettings()
+            #expect(try await home.catalog.head() == head)
+        }
+    }
+
     @Test func aStoreThatWasGivenUpExcusesOnlyWhatTheRecoveryDidNotFind() async throws {
         try await Home.with { home in
             try await home.node().owner().propose(settings: [1])

@@ -49,9 +49,18 @@ package struct NamedSources: Sendable {
         return try await proposed().isEmpty ? nil : fact
     }
 
-    private func current() async throws -> [RecoverySource] {
+    /// Whether a member has joined whom the log does not name. A recovery from a store would not wait for it.
+    package func lacksMember() async throws -> Bool {
+        guard context.settings.namesSources, !context.settings.isAlone, let named = try? await logged(),
+            !named.contains(.network)
+        else { return false }
+        let members = try await current(mayAsk: false).filter { !$0.kind.isStore }
+        return !Set(members.map(\.id)).isSubset(of: named.map(\.id))
+    }
+
+    private func current(mayAsk: Bool = true) async throws -> [RecoverySource] {
         let stores = context.stores.all.map(\.store).filter { $0.role != nil }.map(RecoverySource.init)
-        let peers = context.settings.isAlone ? [] : try await peers()
+        let peers = context.settings.isAlone ? [] : try await peers(mayAsk: mayAsk)
         let all = stores + peers
         guard all.encoded.count > Self.sizeMax else { return all }
         let network: [RecoverySource] = peers.isEmpty ? [] : [.network]
@@ -60,14 +69,14 @@ package struct NamedSources: Sendable {
     }
 
     /// A head is drafted before the receipts of its backup are in, so members that offer space count too.
-    private func peers() async throws -> [RecoverySource] {
+    private func peers(mayAsk: Bool) async throws -> [RecoverySource] {
         let disks = try await context.exportDisks()
         let unaskable = disks.union(context.destinations.nodes(where: \.isRemoved))
         let allHolding = try await context.holdingNodes()
         let holding = allHolding.subtracting(unaskable)
         var offers = context.destinations.table.records
             .filter { $1.kind.isPeer && $1.freeBytes ?? 0 > 0 && !unaskable.contains($0) }.mapValues(\.label)
-        if holding.isEmpty, offers.isEmpty {
+        if holding.isEmpty, offers.isEmpty, mayAsk {
             guard let found = try await firstOffers() else { return [.network] }
             offers = found.filter { !unaskable.contains($0.key) }
         }

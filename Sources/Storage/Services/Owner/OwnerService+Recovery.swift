@@ -44,14 +44,17 @@ extension OwnerService {
     package func saveForRecovery() async throws {
         let waiting = try await context.catalog.proposals(limit: .max).map(\.entry)
         let hasNewFiles = try await FileKeeper(context).unsavedSince() != nil
-        guard !waiting.isEmpty || hasNewFiles, try await context.catalog.head() != nil else { return }
+        let hasNewMember = try await context.stores.writable.isEmpty ? false : NamedSources(context).lacksMember()
+        guard !waiting.isEmpty || hasNewFiles || hasNewMember, try await context.catalog.head() != nil else { return }
         let expelled = try await context.catalog.expelledMembers()
         let isUrgent = waiting.contains { entry in
             if case .memberAdmitted(let member) = entry.fact { return expelled[member.node] != nil }
             return entry.kind == .memberExpelled || entry.kind == .settingsSaved || entry.expelsStranger
         }
         // A disk that does not know of the network cannot lead a recovery to it.
-        guard try await context.catalog.hasUnsavedNetworkRole() || isUrgent || hasNewFiles else { return }
+        guard try await context.catalog.hasUnsavedNetworkRole() || isUrgent || hasNewFiles || hasNewMember else {
+            return
+        }
         if context.stores.writable.isEmpty, try await Discovery(context).takers().isEmpty { return }
         try await writeHistory(.keep, observer: { _ in })
     }
