@@ -24,10 +24,11 @@ package final class OperationTable: Sendable {
     @TaskLocal package static var currentOperation: @Sendable () -> RunningOperation? = { nil }
 
     private let entries = Latest<[Int: Entry]>([:])
-    /// Scheduled work that was paused when its schedule stopped. It is paused again when the schedule takes it up.
-    private let pausedTitles = Mutex<Set<String>>([])
-    /// The titles of all paused scheduled work, which stays paused over a restart.
-    private let file: StateFile<[String]>?
+    /// When scheduled work began that was paused as its schedule stopped, by title. It is paused again when the schedule
+    /// takes it up.
+    private let pausedWork = Mutex<[String: Int64]>([:])
+    /// The same for all paused scheduled work, which stays paused over a restart.
+    private let file: StateFile<[String: Int64]>?
     private let isClosed = Atomic(false)
     private let lastID = Atomic(0)
     private let lastHiddenID = Atomic(0)
@@ -43,8 +44,8 @@ package final class OperationTable: Sendable {
         self.time = time
         self.note = note
         file = state.map { StateFile(json: "paused-work.json", in: $0, remedy: "delete it; that resumes the work") }
-        let saved = file?.readOrDiscard() ?? []
-        pausedTitles.withLock { $0.formUnion(saved) }
+        let saved = file?.readOrDiscard() ?? [:]
+        pausedWork.withLock { $0 = saved }
     }
 
     /// The oldest first.
@@ -59,15 +60,19 @@ package final class OperationTable: Sendable {
     ) async throws -> Value {
         var operation = operation
         try refuseBesidePaused(operation)
-        if operation.origin == .schedule {
-            operation.isPaused = pausedTitles.withLock { $0.remove(operation.title) != nil }
+        let pausedStart = pausedWork.withLock { $0.removeValue(forKey: operation.title) }
+        operation.startedAt = time.now.milliseconds
+        if let pausedStart, operation.origin == .schedule {
+            (operation.isPaused, operation.startedAt) = (true, pausedStart)
+        } else if pausedStart != nil {
+            // Done by hand, the work is no longer due. Its pause would wait unseen, and then stop the next run.
+            savePauses()
         }
         // Those that nobody sees use up no id, so that ids stay short.
         let id =
             isListed
             ? lastID.add(1, ordering: .relaxed).newValue : lastHiddenID.subtract(1, ordering: .relaxed).newValue
         operation.id = id
-        operation.startedAt = time.now.milliseconds
         entries.update { $0[id] = Entry(operation: operation, isListed: isListed) }
         defer { remove(id) }
         if operation.isPaused { try await awaitOrder(id) }
@@ -102,7 +107,7 @@ package final class OperationTable: Sendable {
         if let entry = entries.value[id], entry.operation.origin == .schedule, entry.operation.isPaused,
             !entry.isCancelled
         {
-            pausedTitles.withLock { _ = $0.insert(entry.operation.title) }
+            pausedWork.withLock { $0[entry.operation.title] = entry.operation.startedAt }
         }
         entries.update { $0[id] = nil }
     }
@@ -176,14 +181,17 @@ package final class OperationTable: Sendable {
         return operation
     }
 
-    /// An order holds even on a full disk, though then only until a restart.
     private func savePauses(after ordered: RunningOperation) {
-        guard ordered.origin == .schedule else { return }
-        pausedTitles.withLock { waiting in
+        if ordered.origin == .schedule { savePauses() }
+    }
+
+    /// An order holds even on a full disk, though then only until a restart.
+    private func savePauses() {
+        pausedWork.withLock { waiting in
             let paused = entries.value.values.filter { !$0.isCancelled }.map(\.operation)
                 .filter { $0.origin == .schedule && $0.isPaused }
-            let titles = waiting.union(paused.map(\.title)).sorted()
-            try? file?.write(titles.isEmpty ? nil : titles)
+            let starts = waiting.merging(paused.map { ($0.title, $0.startedAt) }, uniquingKeysWith: min)
+            try? file?.write(starts.isEmpty ? nil : starts)
         }
     }
 

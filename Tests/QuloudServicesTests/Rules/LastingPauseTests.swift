@@ -1,4 +1,5 @@
 import QuloudCore
+import QuloudPresentation
 import QuloudRuntime
 import QuloudTestKit
 import QuloudTestTraits
@@ -41,6 +42,41 @@ import Testing
             if round == 0 { _ = try await table.pause(1) } else { try table.resume(1) }
             work.cancel()
             _ = await work.result
+        }
+    }
+
+    /// Starts an audit as the schedule would after a restart, and returns it as it was listed.
+    private func scheduleAudit(thenPause: Bool = false) async throws -> RunningOperation {
+        let table = OperationTable(time, in: state)
+        let work = Task { [time] in
+            try await table.run(RunningOperation("audit", from: .schedule, canPause: true)) {
+                try await time.sleep(for: .seconds(3600))
+            }
+        }
+        try await time.sleep(for: .seconds(1))
+        if thenPause { _ = try await table.pause(1) }
+        let listed = table.all.first
+        work.cancel()
+        _ = await work.result
+        return try #require(listed)
+    }
+
+    @Test func workThatIsDoneByHandLeavesNoHiddenPause() async throws {
+        _ = try await scheduleAudit(thenPause: true)
+        try await OperationTable(time, in: state).run(RunningOperation("audit", from: .command, canPause: true)) {}
+        #expect(try await !scheduleAudit().isPaused)
+    }
+
+    @Test func aForgottenPauseBecomesAnAlarmAlthoughTheNodeRestarts() async throws {
+        _ = try await scheduleAudit(thenPause: true)
+        try await Home.with { home in
+            for (days, severity) in [(6, Finding.Severity.note), (2, .attention)] {
+                try await time.sleep(for: Home.day * days)
+                var report = try await home.perform(StatusRequest())
+                report.paused = [try await scheduleAudit()]
+                let findings = report.examined(TimeText(now: time.now.milliseconds, isUTC: true)).findings
+                #expect(findings.filter { $0.name == .paused }.map(\.severity) == [severity])
+            }
         }
     }
 }

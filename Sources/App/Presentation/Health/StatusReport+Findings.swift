@@ -14,7 +14,8 @@ extension StatusReport {
         // Whatever else is wrong, the first thing to know is since when nothing has been saved.
         let overdue = owner?.overdueFindings(time) ?? []
         let parts = [
-            overdue, running, pauses, messages(time), ofOwner, holder?.findings(time) ?? [], machine.findings(time),
+            overdue, running, pauses(time), messages(time), ofOwner, holder?.findings(time) ?? [],
+            machine.findings(time),
         ]
         let found = parts.flatMap(\.self).compactMap(explained).map {
             (machine.recoveryGaps ?? []).redirecting($0, time)
@@ -52,10 +53,18 @@ extension StatusReport {
         return finding
     }
 
-    private var pauses: [Finding] {
+    /// A paused audit or repair keeps all later ones from starting, so a forgotten pause would hide a loss.
+    private static let pauseForgottenAfter: Duration = .seconds(7 * 86_400)
+
+    private func pauses(_ time: TimeText) -> [Finding] {
         (paused ?? []).map { operation in
-            Finding(
-                .note, .paused, of: "\(operation.id)", "the \(SafeText.line(operation.title)) is paused",
+            let isForgotten =
+                operation.origin == .schedule && !time.isWithin(Self.pauseForgottenAfter, operation.startedAt)
+            let age =
+                isForgotten ? "; it began \(time.ago(operation.startedAt)), and no other starts until it ends" : ""
+            return Finding(
+                isForgotten ? .attention : .note, .paused, of: "\(operation.id)",
+                "the \(SafeText.line(operation.title)) is paused\(age)",
                 hint: "run `quloud operations resume \(operation.id)`")
         }
     }

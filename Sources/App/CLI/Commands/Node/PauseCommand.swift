@@ -12,8 +12,8 @@ enum PauseCommand {
             Stops the running node from starting backups, audits, drills and repairs for DURATION. Such work
             that is running is interrupted and resumes later, also if it was started in the web UI. The node
             still runs your commands and restores, stores and serves members' data, and renews your leases.
-            The pause outlasts a restart; `quloud resume` ends it. For one operation, see
-            `quloud help operations`.
+            The pause outlasts a restart, but work that was started in the web UI does not. `quloud resume`
+            ends the pause. For one operation, see `quloud help operations`.
 
             Examples:
               quloud pause 2h
