@@ -31,6 +31,21 @@ import Testing
         }
     }
 
+    @Test(arguments: [false, true])
+    func theFirstStoreRetriesABackupUnlessItWasCancelled(isCancelled: Bool) async throws {
+        let time = TestTime.virtual
+        var set = BackupSet(name: "home", paths: ["/home"])
+        set.schedule = try Schedule("every 6h")
+        let (sets, end) = (BackupSets([set]), time.now)
+        _ = try? await sets.running(set, time: time, explain: { Failure(explaining: $0) }) { () -> Int in
+            sets.retryWithFirstStore()
+            guard !isCancelled else { throw CancellationError() }
+            throw Failure(.failed, "no holder is online")
+        }
+        let next = try #require(sets.next(set, among: [], now: end))
+        #expect((next < end) == !isCancelled)
+    }
+
     @Test func aRestartDoesNotStartItAgain() throws {
         let (now, state) = (TestTime.virtual.now, StateDirectory(InMemoryStateStore()))
         var set = BackupSet(name: "home", paths: ["/home"])

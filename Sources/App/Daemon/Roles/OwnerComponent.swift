@@ -93,6 +93,7 @@ struct OwnerComponent: Component {
         try await keeper.value?.configure(new.stores.compactMap(\.ownStore))
         applied.set(new)
         role.current.set(service.reconfigured(settings(new), tree: tree, folders: folders, plan: .init(new)))
+        if old.stores.isEmpty, !new.stores.isEmpty { service.sets.retryWithFirstStore() }
         await giveUpFormerPeers(of: role.service, new)
         return true
     }

@@ -82,6 +82,16 @@ package final class BackupSets: Sendable {
         }
     }
 
+    /// The same for scheduled backups that have failed or may yet fail, since they had no store.
+    package func retryWithFirstStore() {
+        let names = all.filter { $0.schedule != nil }.map(\.name)
+        records.withLock { records in
+            for name in names where records[name].map({ $0.isRunning || $0.failures > 0 }) == true {
+                records[name]?.isRetryDue = true
+            }
+        }
+    }
+
     /// The set as it is configured now; nil if it has been removed.
     func current(_ set: BackupSet) -> BackupSet? { all.first { $0.name == set.name } }
 
@@ -147,6 +157,8 @@ package final class BackupSets: Sendable {
                     record.lacksSpace = error is DestinationsFull
                     record.lastFailure = moment
                     record.problem = explain(error).message
+                } else {
+                    record.isRetryDue = false
                 }
                 records[set.name] = record
             }
