@@ -48,4 +48,13 @@ import Testing
         #expect(export.text.contains("no owner role"), "\(export)")
         #expect(!FileManager.default.fileExists(atPath: "\(folder.path)/carried"))
     }
+
+    @Test func anExportOfAMistypedPathMakesNoFolder() async throws {
+        try await Fleet.with(holders: 1, quorum: 1, login: .password) { fleet in
+            let carried = "\(fleet.folder.path)/carried"
+            let export = try await fleet.owner.run("export", carried, "\(fleet.folder.path)/flims")
+            #expect(export.exit == .code(1) && export.text.contains("flims"), "\(export)")
+            #expect(!FileManager.default.fileExists(atPath: carried))
+        }
+    }
 }

@@ -22,6 +22,7 @@ package struct ExportRequest: Operation {
             try owner.requireMembers(set.reach, of: set.name, to: "export it")
         }
         guard let folder else {
+            for backup in backups where backup.set == nil { try await requireAny(of: backup.paths, in: owner) }
             return ExportReport(backups: [], chunks: 0, bytes: 0, missing: 0, chunksBelowQuorum: 0)
         }
         let (disk, close) = try await node.openDisk(folder) { emit(OperationEvent($0)) }
@@ -39,6 +40,22 @@ package struct ExportRequest: Operation {
             try? await owner.finishExport(to: disk, emit: emit)
             throw error
         }
+    }
+
+    /// A backup goes on without some of its paths, but not without all.
+    private func requireAny(of paths: [RawText], in owner: OwnerService) async throws {
+        var problems: [String] = []
+        for path in paths {
+            do {
+                _ = try await owner.tree.resolve(path.bytes)
+                return
+            } catch {
+                problems.append("\(path.text): \(error)")
+            }
+        }
+        guard let first = problems.first else { return }
+        throw Failure(
+            .failed, "cannot back up \(first)", hint: "check the path, or name a set; `quloud sets` lists them")
     }
 
     private func fill(_ disk: ExportDisk, in node: NodeServices, emit: @escaping Emit) async throws -> ExportReport {
