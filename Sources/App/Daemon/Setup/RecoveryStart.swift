@@ -104,7 +104,9 @@ struct RecoveryStart: Sendable {
     private static func otherOwner(in directory: DataDirectory, _ file: String) -> Failure {
         Failure(
             .failed, "\(directory.path) already contains an owner with a different recovery phrase",
-            hint: "to recover in its place, as after setting up a new machine by mistake, rename \(directory.path) and "
+            hint: "if this is an old copy of the same node, from before you replaced the phrase, start it once with "
+                + "its disks and members connected, stop it, and run the command again. "
+                + "To recover in its place, as after setting up a new machine by mistake, rename \(directory.path) and "
                 + "\(file), and run the command again; keep both, because this phrase does not open that owner's "
                 + "backups. To run a second node beside it, recover with a new --config and --data-dir")
     }

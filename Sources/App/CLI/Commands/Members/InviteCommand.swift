@@ -67,6 +67,9 @@ struct InviteCommand: Command {
         if let others = invitation.otherAddresses {
             session.output.note("if the address below does not work, try \(others.joined(separator: " or "))")
         }
+        if replaces {
+            session.output.note("to get its backups back, the new machine must add --recover to the command below")
+        }
         session.output.result(invitation, text: invitation.text(.current, withCode: showsCode))
         // A ticket may be used days later.
         guard !invitation.isTicket else { return }

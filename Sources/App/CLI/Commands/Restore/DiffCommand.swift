@@ -23,7 +23,7 @@ struct DiffCommand: Command {
               quloud diff 3f9c 8b1f --json
             """
     ) { arguments throws(UsageError) in
-        DiffCommand(from: try arguments.next("SNAPSHOT"), to: try arguments.next("SNAPSHOT"))
+        DiffCommand(from: try arguments.next("SNAPSHOT"), to: try arguments.next("a second SNAPSHOT"))
     }
 }
 

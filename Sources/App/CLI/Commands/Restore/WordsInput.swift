@@ -17,7 +17,7 @@ enum WordsInput {
             } catch let error as TerminalError {
                 throw Failure(
                     .failed, "cannot read the recovery phrase: \(error)",
-                    hint: "use --words-file FILE, or --words-file - to read it from standard input")
+                    hint: "use --words-file FILE instead, or --words-file - to read it from standard input")
             }
         case .file(let file):
             let path = String(decoding: session.absolute(RawText(file)).bytes, as: UTF8.self)

@@ -86,7 +86,8 @@ extension StoreStatus {
         case .attached:
             if problem != nil { return "\(isFull ? "FULL" : "READ-ONLY"); \(content)" }
             if !isCurrent, !isReadOnly, isAhead != true {
-                return "catching up, \(HumanText.count(lackingChunks, "chunk")) to go"
+                let rest = lackingChunks > 0 ? HumanText.count(lackingChunks, "chunk") : "only the snapshot list"
+                return "catching up, \(rest) to go"
             }
             guard bucket == nil else { return content }
             return
