@@ -86,6 +86,8 @@ import Testing
         let new = try await site.recoverFromTheOlderDisk()
         #expect(try token(of: new) == "first")
         try await new.start()
+        _ = try await new.status()
+        #expect(FileAccess.exists(new.data + "/rebooking"), "a late source may be a member with data to take over")
         try site.move("late-away", to: "late")
         try await new.must("stores", "add", "late", site.folder.path + "/late")
         try await eventually("the newer set applies") { try await gaps(.awaitingRestore, of: new).contains("photos") }
@@ -182,26 +184,118 @@ import Testing
         #expect(try await gaps(.withheld, of: node) == [expected[1]])
     }
 
-    @Test func anOldCopyOfANodeForgetsNothingByItsOutdatedPolicy() async throws {
-        let site = try await Site()
+    /// Puts back a copy of the node from before its policy was lengthened. Returns the snapshots that the newer one keeps.
+    /// - Parameter stale: a disk that is away once the copy has been made.
+    private func rollBackPolicy(of site: Site, without stale: String? = nil) async throws -> Set<String> {
         let (node, files) = (site.node, FileManager.default)
         try await node.must("sets", "edit", "papers", "--keep-last", "1")
         var ids: Set = [try await site.backUp()]
         let (configuration, copy) = (text(node.configuration), site.folder.path + "/copy")
         try files.copyItem(atPath: node.data, toPath: copy)
+        if let stale { try site.move(stale, to: "stale") }
         try await node.must("sets", "edit", "papers", "--keep-last", "9")
         for _ in 0..<2 { ids.insert(try await site.backUp()) }
         try files.removeItem(atPath: node.data)
         try files.moveItem(atPath: copy, toPath: node.data)
         try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
+        return ids
+    }
+
+    @Test func anOldCopyOfANodeForgetsNothingByItsOutdatedPolicy() async throws {
+        let site = try await Site()
+        let node = site.node
+        let ids = try await rollBackPolicy(of: site)
         try await node.must("recover", "--words-file", site.words)
 
-        let said = try await node.run("backup", "papers").text
+        // None of these chooses a policy.
+        try await node.must("sets", "edit", "papers", "--exclude", "*.tmp")
+        try await node.must("sets", "rename", "papers", "letters")
+        let said = try await node.run("backup", "letters").text
         #expect(said.contains("the retention policy was not applied"), "\(said)")
+        #expect(try await node.run("forget", "--policy").text.contains("nothing was forgotten"))
         #expect(try await site.snapshots().isStrictSuperset(of: ids))
-        try files.removeItem(atPath: node.data + "/recovered-settings.toml")
-        let last = try await site.backUp()
-        #expect(try await site.snapshots() == [last])
+
+        try FileManager.default.removeItem(atPath: node.data + "/recovered-settings.toml")
+        try await node.must("backup", "letters")
+        #expect(try await site.snapshots().count == 1)
+    }
+
+    @Test func anUndecidedOldCopyLeavesTheNewerSettingsToTheNextRecovery() async throws {
+        let site = try await Site()
+        _ = try await rollBackPolicy(of: site)
+        try await site.node.must("recover", "--words-file", site.words)
+        try await site.backUp()
+        #expect(try await gaps(.settings, of: site.node).isEmpty)
+        let new = Node("new", in: site.folder, Broker.everywhere)
+        try await new.must(
+            "recover", "--from", site.folder.path + "/usb", "--words-file", site.words, "--data-dir", new.data)
+        #expect(text(new.configuration).contains("keep.last = 9"))
+    }
+
+    @Test func anOldConfigurationOnANewMachineForgetsNothing() async throws {
+        let site = try await Site()
+        let ids = try await rollBackPolicy(of: site)
+        try FileManager.default.removeItem(atPath: site.node.data)
+        try await site.node.must("recover", "--words-file", site.words)
+        #expect(try await gaps(.withheld, of: site.node) == ["set papers (which differs here)"])
+        try await site.backUp()
+        #expect(try await site.snapshots().isStrictSuperset(of: ids))
+    }
+
+    @Test(arguments: [false, true])
+    func theLongerBranchOfAForkDoesNotDecideOnThePolicy(isNewMachine: Bool) async throws {
+        let site = try await Site(disks: ["odd", "even"])
+        let ids = try await rollBackPolicy(of: site, without: "odd")
+        try site.move("even", to: "away")
+        try site.move("stale", to: "odd")
+        for _ in 0..<4 { try await site.backUp() }
+        try site.move("away", to: "even")
+        let node = isNewMachine ? Node("new", in: site.folder, Broker.everywhere) : site.node
+        let sources = ["odd", "even"].flatMap { ["--from", "\(site.folder.path)/\($0)"] }
+        let options = isNewMachine ? sources + ["--data-dir", node.data] : []
+        let recovery = try await node.run(["recover", "--words-file", site.words] + options)
+        #expect(recovery.text.contains("the history forked here"), "\(recovery)")
+        #expect(try await gaps(.withheld, of: node) == ["set papers (which differs here)"])
+        guard !isNewMachine else { return }
+        try await site.backUp()
+        #expect(try await site.snapshots().isStrictSuperset(of: ids))
+    }
+
+    @Test func aFurtherRecoveryHoldsBackupsUntilTheMissedSnapshotIsRestored() async throws {
+        let site = try await Site(disks: ["usb", "late"])
+        try await site.backUp()
+        try site.move("usb", to: "usb-away")
+        let missed = try await site.backUp()
+        let news = text(site.papers + "/news")
+        try site.move("usb-away", to: "usb")
+        try site.move("late", to: "late-away")
+        let new = Node("new", in: site.folder, Broker.everywhere)
+        let (usb, late) = (site.folder.path + "/usb", site.folder.path + "/late")
+        _ = try await new.run("recover", "--from", usb, "--words-file", site.words, "--data-dir", new.data)
+        try await new.must("recover", "--without", "late")
+        try await new.must("stores", "add", "usb", usb)
+        try await new.must("restore", "papers", "--to", "/", "--overwrite")
+        for _ in 0..<2 { _ = try await new.run("backup", "papers") }
+        try site.move("late-away", to: "late")
+
+        let recovery = try await new.run("recover", "--from", late, "--words-file", site.words).text
+        #expect(recovery.contains("forked") && recovery.contains("restore \(missed.prefix(12))"), "\(recovery)")
+        let refused = try await new.run("backup", "papers")
+        #expect(refused.exit == .code(13) && refused.text.contains(missed.prefix(12)), "\(refused)")
+        try await new.must("restore", missed, "--to", "/", "--overwrite")
+        #expect(text(site.papers + "/news") == news)
+        #expect(try await gaps(.awaitingRestore, of: new).isEmpty)
+    }
+
+    @Test func aDryRunOfARestoreWarnsOfWhatItCouldNotRead() async throws {
+        let site = try await Site()
+        try await site.backUp()
+        func dryRun() async throws -> String {
+            try await site.node.run("restore", "papers", "--dry-run", "--to", site.folder.path + "/back").text
+        }
+        #expect(try await !dryRun().contains("warning"))
+        try site.move("usb", to: "away")
+        #expect(try await dryRun().contains("the restore would fail now"))
     }
 
     @Test func aFixKeepsForgottenSnapshotsAndTheSchedule() async throws {

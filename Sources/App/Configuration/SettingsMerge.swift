@@ -15,6 +15,14 @@ package struct SettingsMerge: Sendable {
         package let values: [String: String]
         /// Those that are shell commands, as they are run.
         let commands: [String: String]
+        /// The ids that a set had under its former names.
+        fileprivate var formerIDs: [String] = []
+
+        /// The paths of the keys in which the two differ, apart from a set's names.
+        package func keys(differingFrom other: Part?) -> Set<String> {
+            let all = Set(values.keys).union(other.map { Array($0.values.keys) } ?? [])
+            return all.filter { values[$0] != other?.values[$0] }.subtracting(["backup.name", "backup.former_names"])
+        }
 
         fileprivate init(
             id: String, title: String, index: Int?, _ values: [(key: ConfigurationKey, value: ConfigurationValue)]
@@ -35,10 +43,10 @@ package struct SettingsMerge: Sendable {
         /// Nil where this machine lacks it.
         package let own: Part?
         package let isRemoval: Bool
-        /// The paths of the keys that take the newer value.
+        /// The paths of the keys that take the newer value. For a removal, those that no successor has kept.
         package let keys: Set<String>
         /// Shell commands that this machine does not run yet.
-        package var commands: [String] { keys.sorted().compactMap { part.commands[$0] } }
+        package var commands: [String] { isRemoval ? [] : keys.sorted().compactMap { part.commands[$0] } }
     }
 
     package private(set) var changes: [Change] = []
@@ -68,7 +76,8 @@ package struct SettingsMerge: Sendable {
             guard new != nil else {
                 // A store may have the only replica of something, and a set may only be unknown to this version.
                 let isSafe = part.section != "store" && newer.skipped.isEmpty && all.allSatisfy(isUntouched)
-                add(Change(part: part, own: mine, isRemoval: true, keys: []), isSafe: isSafe)
+                let keys = part.keys(differingFrom: after[knownAs: id])
+                add(Change(part: part, own: mine, isRemoval: true, keys: keys), isSafe: isSafe)
                 continue
             }
             let keys = all.filter { key in
@@ -107,6 +116,7 @@ package struct SettingsMerge: Sendable {
             add(
                 Configuration(backup: set), ConfigurationKey.backupKeys, at: index, title: "set \(set.name)",
                 id: id(ofSet: set.name))
+            parts[parts.count - 1].formerIDs = set.formerNames.map(id(ofSet:))
         }
         for (index, channel) in settings.notifies.enumerated() {
             add(
@@ -124,6 +134,9 @@ package struct SettingsMerge: Sendable {
 
 extension [SettingsMerge.Part] {
     package subscript(id id: String) -> Element? { first { $0.id == id } }
+
+    /// Also finds a set that has been renamed since.
+    package subscript(knownAs id: String) -> Element? { self[id: id] ?? first { $0.formerIDs.contains(id) } }
 }
 
 extension ConfigurationEdit {

@@ -24,8 +24,16 @@ struct Inheritance: Codable, Sendable, Equatable {
 
     struct Withheld: Codable, Sendable, Equatable {
         var title: String
-        /// What this machine had. Any change to that is the owner's decision.
+        /// What this machine had.
         var own: [String: String]?
+        /// The keys in dispute. Without them, any change to the part is the owner's decision.
+        var keys: Set<String>?
+
+        /// A change to other keys decides nothing: suspending a set does not choose its retention policy.
+        func isOpen(given values: [String: String]?) -> Bool {
+            guard let own, let values, let keys, !keys.isEmpty else { return values == own }
+            return keys.contains { values[$0] == own[$0] }
+        }
     }
 
     /// The copies that nobody has changed.
@@ -39,7 +47,14 @@ struct Inheritance: Codable, Sendable, Equatable {
     func undecided(in configuration: Configuration) -> [String: Withheld] {
         guard FileAccess.exists(configuration.directory.recoveredSettings) else { return [:] }
         let parts = SettingsMerge.parts(of: configuration)
-        return withheld.filter { parts[id: $0.key]?.values == $0.value.own }
+        return withheld.filter { $0.value.isOpen(given: parts[knownAs: $0.key]?.values) }
+    }
+}
+
+extension CustodyCatalog {
+    /// The settings that wait for the next catalog head. After a recovery, they are from another branch of the history.
+    func proposedSettings() async throws -> [UInt8]? {
+        SettingsPart.newest(in: try await proposals(limit: .max).map(\.entry))
     }
 }
 
@@ -60,9 +75,18 @@ extension DataDirectory {
         do { return try inheritance.read()?.isOpen == true } catch { return true }
     }
 
+    /// Whether this machine's settings may be outdated, and so must not replace those that are saved for a recovery.
+    func keepsSavedSettings(against configuration: Configuration) -> Bool {
+        awaitsSettings || (try? inheritance.read())?.undecided(in: configuration).isEmpty == false
+    }
+
     /// Also if the record is damaged.
     func isUndecided(set name: String, in configuration: Configuration) -> Bool {
-        do { return try inheritance.read()?.undecided(in: configuration)[SettingsMerge.id(ofSet: name)] != nil } catch {
+        let formerNames = configuration.backups.first { $0.name == name }?.formerNames ?? []
+        let ids = ([name] + formerNames).map(SettingsMerge.id(ofSet:))
+        do {
+            return try inheritance.read()?.undecided(in: configuration).keys.contains(where: ids.contains) == true
+        } catch {
             return true
         }
     }

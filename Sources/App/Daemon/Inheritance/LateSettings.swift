@@ -69,7 +69,8 @@ struct LateSettings: Sendable {
         var changes: [SettingsMerge.Change] = []
         func withhold(_ changes: [SettingsMerge.Change], _ reason: String) {
             for one in changes {
-                withheld[one.part.id] = .init(title: "\(one.part.title) (\(reason))", own: one.own?.values)
+                let title = "\(one.part.title) (\(reason))"
+                withheld[one.part.id] = .init(title: title, own: one.own?.values, keys: one.keys)
             }
         }
         do {
@@ -91,6 +92,7 @@ struct LateSettings: Sendable {
             let conflicts = merge.conflicts.filter(isRelevant)
             withhold(conflicts.filter(\.isRemoval), "which it had removed")
             withhold(conflicts.filter { !$0.isRemoval }, "which differs here")
+            withhold(conflicts.filter { $0.own == nil }, "which is missing here")
             withhold(conflicts.filter { $0.own == nil && $0.part.section == "backup" }, LostSets.reason)
             changes = merge.changes.filter(isRelevant)
             if !isAttended {

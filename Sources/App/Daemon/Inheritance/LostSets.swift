@@ -4,39 +4,60 @@ import QuloudFiles
 import QuloudRuntime
 import QuloudSystem
 
-/// The scheduled sets that a recovery has found, and that the machine's own configuration lacks. It may be an old copy,
-/// and status would stay green while they are no longer backed up.
+/// Compares a machine's sets with those that a recovery has found, where nothing tells which are newer. If the machine's
+/// are outdated, status would stay green while a set is not backed up, or while a policy forgets what the other keeps.
 struct LostSets: Sendable {
     static let reason = "which is missing here, so it is not backed up"
 
     let configuration: Configuration
     var paths = ConfigurationPaths.current(environment: Environment.all())
 
-    /// Has status name them until the owner has decided, along with the sets whose policy may be as old. It blocks.
-    /// - Parameter known: the settings that the node had, in TOML.
-    /// - Returns: their titles; none if no set is lost.
-    func withhold(since known: [UInt8], file: String) throws -> [String] {
-        guard !configuration.owner.readOnly, let former = try? PortableSettings(stored: known, paths: paths) else {
-            return []
-        }
-        let names = Set(configuration.backups.flatMap { [$0.name] + $0.formerNames })
-        guard former.backups.contains(where: { !$0.schedule.isEmpty && !names.contains($0.name) }) else { return [] }
+    /// Has status name the sets that differ, until the owner has decided. It blocks.
+    /// - Parameter found: settings in TOML.
+    /// - Returns: their titles; none unless a scheduled set is missing or a retention policy differs.
+    func withhold(against found: [UInt8], file: String) throws -> [String] {
+        guard !configuration.owner.readOnly, let other = try? PortableSettings(stored: found, paths: paths),
+            other.backups.contains(where: isAtRisk)
+        else { return [] }
         let directory = configuration.directory
-        // The file with the newer settings is in use then, and status already points to it.
-        if let record = try directory.inheritance.read(), record.isOpen || !record.undecided(in: configuration).isEmpty
-        {
-            return []
+        var record =
+            try directory.inheritance.read()
+            ?? Inheritance(file: file, head: 0, awaited: 0, settings: "", isOpen: false)
+        record.withheld = record.undecided(in: configuration)
+        // Otherwise the file is in use, and status already points to it.
+        if record.withheld.isEmpty {
+            let copy = Array(directory.recoveredSettings.utf8)
+            try AtomicFile.write(found, to: copy, permissions: 0o600, replacing: true)
         }
-        var record = Inheritance(file: file, head: 0, awaited: 0, settings: "", isOpen: false)
-        let here = SettingsMerge.parts(of: configuration)
-        for (set, part) in zip(former.backups, SettingsMerge.parts(of: former).filter { $0.section == "backup" }) {
-            let own = here[id: part.id]?.values
-            guard own != part.values, own != nil || !names.contains(set.name) else { continue }
-            let reason = own == nil ? Self.reason : "which differs here"
-            record.withheld[part.id] = .init(title: "\(part.title) (\(reason))", own: own)
-        }
-        try AtomicFile.write(known, to: Array(directory.recoveredSettings.utf8), permissions: 0o600, replacing: true)
+        let differing = differences(from: other)
+        record.withheld.merge(differing) { known, _ in known }
         try directory.inheritance.write(record)
-        return record.withheld.values.map(\.title).sorted()
+        return differing.values.map(\.title).sorted()
+    }
+
+    /// This machine's version of a set, also if either side has renamed it.
+    private func counterpart(of set: Configuration.Backup) -> Configuration.Backup? {
+        configuration.backups.first { $0.name == set.name || $0.formerNames.contains(set.name) }
+            ?? configuration.backups.first { set.formerNames.contains($0.name) }
+    }
+
+    private func isAtRisk(_ set: Configuration.Backup) -> Bool {
+        guard let own = counterpart(of: set) else { return !set.schedule.isEmpty }
+        return own.keep != set.keep
+    }
+
+    private func differences(from other: PortableSettings) -> [String: Inheritance.Withheld] {
+        let here = SettingsMerge.parts(of: configuration)
+        var differing: [String: Inheritance.Withheld] = [:]
+        for (set, part) in zip(other.backups, SettingsMerge.parts(of: other).filter { $0.section == "backup" }) {
+            guard let name = counterpart(of: set)?.name, let own = here[id: SettingsMerge.id(ofSet: name)] else {
+                differing[part.id] = .init(title: "\(part.title) (\(Self.reason))")
+                continue
+            }
+            let keys = own.keys(differingFrom: part)
+            guard !keys.isEmpty else { continue }
+            differing[own.id] = .init(title: "\(own.title) (which differs here)", own: own.values, keys: keys)
+        }
+        return differing
     }
 }

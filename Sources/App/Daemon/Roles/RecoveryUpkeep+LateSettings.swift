@@ -29,7 +29,12 @@ extension RecoveryUpkeep {
                     current.node.dataDirectory = directory.path
                 }
             }
-            if awaited == 0 { try directory.closeInheritance(for: current) }
+            guard awaited == 0 else { return true }
+            if let other = try await owner.context.catalog.proposedSettings() {
+                let (sets, file) = (LostSets(configuration: current), file ?? known.file)
+                _ = try await DataDirectory.files.run { try sets.withhold(against: other, file: file) }
+            }
+            try directory.closeInheritance(for: current)
             return true
         } catch {
             logger.tellFailure(of: "applying the recovered settings", error)

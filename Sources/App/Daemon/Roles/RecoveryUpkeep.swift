@@ -26,9 +26,11 @@ struct RecoveryUpkeep: Sendable {
 
     private var settings: [UInt8] { PortableSettings(configuration).stored }
 
+    private var keepsSavedSettings: Bool { directory.keepsSavedSettings(against: configuration) }
+
     /// The next catalog head takes them along. Status reports them as unsaved until then, also if this fails.
     func proposeSettings() async {
-        if !directory.awaitsSettings {
+        if !keepsSavedSettings {
             do {
                 try await owner.propose(settings: settings)
                 try directory.closeInheritance(for: configuration)
@@ -50,7 +52,7 @@ struct RecoveryUpkeep: Sendable {
     }
 
     private func proposeFiles() async {
-        if !directory.awaitsSettings { await owner.proposeFiles(of: configuration) }
+        if !keepsSavedSettings { await owner.proposeFiles(of: configuration) }
     }
 
     func gaps() async -> [RecoveryGap] {
@@ -66,9 +68,10 @@ struct RecoveryUpkeep: Sendable {
         // Status names a damaged file by itself.
         let withheld = (try? directory.inheritance.read())?.undecided(in: configuration).values.map(\.title) ?? []
         let unapplied = withheld.sorted().map { RecoveryGap(.withheld, name: $0, file: directory.recoveredSettings) }
-        return try await owner.recoveryGaps(settings: settings) + unapplied
-            + (try isBrokerKeyAtRisk ? [RecoveryGap(.brokerKey)] : [])
-            + waiting
+        var unsaved = try await owner.recoveryGaps(settings: settings)
+        // They wait for that decision, and not for a destination.
+        if !unapplied.isEmpty { unsaved.removeAll { $0.kind == .settings } }
+        return unsaved + unapplied + (try isBrokerKeyAtRisk ? [RecoveryGap(.brokerKey)] : []) + waiting
     }
 
     private var isBrokerKeyAtRisk: Bool {
@@ -99,7 +102,8 @@ struct RecoveryUpkeep: Sendable {
 
     /// Not part of the recovery itself: a drill must leave the usage with the machine that is still alive.
     private func rebook(besides done: inout Set<NodeID>) async throws {
-        guard access(directory.rebookingMark, F_OK) == 0 else { return }
+        // Until a member has answered, the catalog does not know what it has.
+        guard access(directory.rebookingMark, F_OK) == 0, try await !owner.awaitsSources() else { return }
         let context = owner.context
         let holders = Set(try await context.catalog.nextAudits().keys)
         let online = Set(try await Discovery(context).holders().map(\.node))

@@ -145,15 +145,17 @@ package struct Daemon: Sendable {
         ready(await node.network.provider.value?.joinLines() ?? [])
     }
 
-    /// Ends once a recovery has the settings of its last source. A component could not do this, since it reloads.
+    /// Ends once a recovery has the settings of its last source, and the owner has decided on those that it withholds.
+    /// A component could not do this, since it reloads.
     private func followRecovery(_ node: Node, _ reloader: Reloader) async {
         let upkeep = { RecoveryUpkeep(node.owner.value?.service, node.environment) }
         var backoff = Backoff(.seconds(2), upTo: .seconds(600))
-        while node.environment.directory.awaitsSettings {
+        let isWaiting = { node.environment.directory.keepsSavedSettings(against: node.environment.configuration.value) }
+        while isWaiting() {
             guard (try? await Task.sleep(for: backoff.next())) != nil else { return }
             let hasWorked = await upkeep()?.takeLateSettings(into: file) { _ = try await reloader.reload() }
             if hasWorked != false { backoff.reset() }
-            if !node.environment.directory.awaitsSettings { await upkeep()?.proposeSettings() }
+            if !isWaiting() { await upkeep()?.proposeSettings() }
         }
     }
 

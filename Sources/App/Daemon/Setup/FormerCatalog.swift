@@ -14,6 +14,8 @@ struct FormerCatalog: Sendable {
     let ancestors: Set<HeadMark>
     /// Every head that it knows.
     let history: Set<HeadMark>
+    /// Also those that it had forgotten.
+    let snapshots: Set<SnapshotID>
     /// The settings that it had saved last.
     let settings: [UInt8]?
 
@@ -34,13 +36,15 @@ struct FormerCatalog: Sendable {
         givenUp = Set(record?.sources(.givenUp).map(\.id) ?? []).subtracting(try await catalog.acknowledgedHeads().keys)
         history = Set(try await catalog.history() + [head?.mark].compactMap(\.self))
         settings = try? await catalog.savedSettings()
+        let listed = try await catalog.allSnapshots()
+        let forgotten = try? await catalog.forgotten()
+        snapshots = Set(listed.map(\.id) + (forgotten ?? []).map(\.snapshot.id))
         guard let head else {
             (isPhraseReplaced, ancestors) = (false, [])
             return
         }
         isPhraseReplaced = try await catalog.isReplaced(CatalogHead.verified(head.bytes).key)
-        let snapshots = try await catalog.allSnapshots()
-        if (try? hold.isUntouched(among: snapshots)) == true {
+        if (try? hold.isUntouched(among: listed)) == true {
             ancestors = Set(try await catalog.history())
         } else {
             // It may have snapshots of its own, which the later history must contain too.

@@ -9,10 +9,10 @@ import QuloudSystem
 
 /// The saved files, and what a recovery takes over from an earlier one or an earlier catalog in the same directory.
 extension NodeSetup {
-    func lateSettings(_ estate: Estate, _ report: RecoverReport) -> LateSettings {
+    func lateSettings(_ estate: Estate, _ report: RecoverReport, settings: [UInt8]? = nil) -> LateSettings {
         let found = LateSettings.Found(
             head: UInt64(clamping: report.headSequence), awaited: report.awaited?.count ?? 0,
-            settings: estate.settings ?? [], files: estate.files)
+            settings: settings ?? estate.settings ?? [], files: estate.files)
         return LateSettings(
             found: found, file: file, directory: directory, isAttended: true,
             isBrokerHost: configuration.runsSharedBroker)
@@ -37,18 +37,14 @@ extension NodeSetup {
 
     /// Names what the history has changed since this data directory was copied, until the owner has decided on it.
     /// Nothing is applied: whoever else has the phrase could choose what a working machine reads and runs.
-    func withholdChanges(since former: FormerCatalog?, _ estate: Estate, _ report: inout RecoverReport) throws {
-        guard report.settings != nil, estate.isComplete, let head = estate.head else { return }
-        guard let former else {
-            // Nothing tells which side has changed a setting, but a set that is not backed up must be named.
-            var here = configuration
-            here.node.dataDirectory = directory.path
-            let lost = try LostSets(configuration: here).withhold(since: estate.settings ?? [], file: file)
-            report.settings?.kept += lost
-            return
-        }
-        guard !former.history.contains(head) else { return }
-        var late = lateSettings(estate, report)
+    func withholdChanges(since former: FormerCatalog, _ estate: Estate, _ report: inout RecoverReport) throws {
+        guard !configuration.owner.readOnly, estate.isComplete, let head = estate.head else { return }
+        // An old copy that has gone on backing up may have the longer branch of a fork.
+        guard let newer = former.history.contains(head) ? estate.otherSettings : estate.settings,
+            newer != PortableSettings(configuration).stored
+        else { return }
+        report.settings = report.settings ?? RestoredSettings(file: file)
+        var late = lateSettings(estate, report, settings: newer)
         late.appliesNothing = true
         let settings = String(decoding: former.settings ?? [], as: UTF8.self)
         var known = Inheritance(file: file, head: 0, awaited: 0, settings: settings, isOpen: false)
@@ -60,6 +56,32 @@ extension NodeSetup {
         var here = try ConfigurationEdit(file).before(late.paths)
         here.node.dataDirectory = directory.path
         try directory.closeInheritance(for: here)
+    }
+
+    /// A machine whose files came from an earlier recovery must not bury the snapshots that it has missed.
+    func holdBackups(since former: FormerCatalog, _ estate: Estate, emit: Emit) throws {
+        guard !configuration.owner.readOnly else { return }
+        let arrived = try RestoreHold(in: directory.state).extend(besides: former.snapshots, to: estate.snapshots)
+        for newer in arrived.map(NewerSnapshot.init) {
+            let text =
+                "backups of \(newer.backup) are on hold, because this machine has not restored one of its snapshots; "
+                + "run `\(newer.restoreCommand)`, or `\(newer.acceptCommand)` to keep the files as they are"
+            emit(.note(NoteReport(isWarning: true, text: text)))
+        }
+    }
+
+    /// Names the sets of these settings that the configuration lacks or has differently.
+    func withholdSets(against settings: [UInt8]?, into report: inout RecoverReport) throws {
+        guard let settings else { return }
+        var here = try ConfigurationEdit(file).before(.current(environment: Environment.all()))
+        here.node.dataDirectory = directory.path
+        here.owner.readOnly = configuration.owner.readOnly
+        let lost = try LostSets(configuration: here).withhold(against: settings, file: file)
+        guard !lost.isEmpty else { return }
+        var restored = report.settings ?? RestoredSettings(file: file)
+        restored.kept += lost.filter { !restored.kept.contains($0) }
+        restored.copy = directory.recoveredSettings
+        report.settings = restored
     }
 
     /// The last step of a recovery, once the configuration has all that names a file.

@@ -14,12 +14,15 @@ extension NodeSetup {
     /// What the catalog says of the lost machine.
     struct Estate: Sendable {
         let settings: [UInt8]?
+        /// Those of the shorter branch, if the history has forked and that branch has changed them.
+        let otherSettings: [UInt8]?
         /// False when a part of the custody log could not be read.
         let isComplete: Bool
         let grants: [NodeID: UInt64]
         let expelledStrangers: Set<Bytes32>
         let pardonedStrangers: Set<Bytes32>
-        let newestSnapshot: UInt64
+        let snapshots: [Snapshot]
+        var newestSnapshot: UInt64 { snapshots.map(\.number).max() ?? 0 }
         let network: NetworkEstate
         let files: FoundFiles
         let history: Set<HeadMark>
@@ -29,11 +32,12 @@ extension NodeSetup {
             let catalog = context.catalog
             files = try await FoundFiles(context)
             settings = try await catalog.savedSettings()
+            otherSettings = try await catalog.proposedSettings()
             isComplete = try await catalog.custody().missing.isEmpty
             grants = try await catalog.grantedBytes()
             expelledStrangers = try await catalog.expelledStrangers()
             pardonedStrangers = try await catalog.expelledStrangers(pardoned: true)
-            newestSnapshot = try await catalog.allSnapshots().map(\.number).max() ?? 0
+            snapshots = try await catalog.allSnapshots()
             network = try await NetworkEstate(catalog)
             history = Set(try await catalog.history())
             head = try await catalog.head()?.mark
@@ -183,14 +187,14 @@ extension NodeSetup {
     /// - Parameters:
     ///   - isNewMachine: false where the same owner was here before, with its files and its configuration.
     ///   - becomesHost: the machine takes over the lost one's broker.
+    ///   - known: what an earlier recovery has taken, if that still awaits sources.
     func inherit(
-        _ estate: Estate, after start: RecoveryStart, isNewMachine: Bool, becomesHost: Bool,
-        _ report: inout RecoverReport,
-        emit: Emit
+        _ estate: Estate, after start: RecoveryStart, since known: Inheritance?, isNewMachine: Bool, becomesHost: Bool,
+        _ report: inout RecoverReport, emit: Emit
     ) throws {
         guard !configuration.owner.readOnly else { return }
         var sets = configuration.backups
-        if !start.isEmpty || !isNewMachine, let known = try directory.inheritance.read(), known.isOpen {
+        if let known {
             sets = try inheritChanges(since: known, estate, &report)
             // Snapshots that are new to this machine would count as its own, and release their sets.
             if !isNewMachine, report.headSequence > known.head {
@@ -203,13 +207,15 @@ extension NodeSetup {
                 paths: .current(environment: Environment.all()), isBrokerHost: configuration.runsSharedBroker,
                 becomesHost: becomesHost)
             (report.settings, sets) = try back.run(settings, merges: isNewMachine)
-            if !isNewMachine { try withholdChanges(since: start.former, estate, &report) }
+            if let former = start.former { try withholdChanges(since: former, estate, &report) }
         } else if !estate.isComplete {
             let text =
                 "not recovered; they may be in a part of the custody log that no holder returned, so run "
                 + "`quloud recover` again when more holders are online"
             emit(OperationEvent(Note(.recoveryGap, subject: "settings", text)))
         }
+        // A further recovery may find members that the first did not.
+        try AtomicFile.write([], to: Array(directory.rebookingMark.utf8), permissions: 0o600, replacing: true)
         guard isNewMachine else { return }
         let scheduled = sets.filter { !$0.schedule.isEmpty }.map(\.name)
         let hold = RestoreHold(in: directory.state)
@@ -219,7 +225,6 @@ extension NodeSetup {
         let held = scheduled.filter { !released.contains($0) }
         try hold.hold(held, after: estate.newestSnapshot)
         report.settings?.heldSets = held
-        try AtomicFile.write([], to: Array(directory.rebookingMark.utf8), permissions: 0o600, replacing: true)
         let grants = Grants(in: directory.state)
         for (node, bytes) in estate.grants where grants.all[node] == nil {
             try grants.set(Grant(bytes: Int64(clamping: bytes)), for: node)

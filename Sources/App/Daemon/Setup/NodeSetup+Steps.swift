@@ -46,6 +46,7 @@ extension NodeSetup {
             try start.requireSuccession(by: estate.history, to: estate.head)
             let hosting = try await rejoin(&report, &estate, request, root: root, logger: logger, emit: emit)
             try saveOptions(hosting: hosting, becomesHost: lacking.members)
+            if let former = start.former, !request.withForgotten { try holdBackups(since: former, estate, emit: emit) }
             try takeOver(estate, after: start, hosting: hosting, becomesHost: lacking.members, &report, emit: emit)
             if isPseudonym { try keepPseudonymous() }
             try complete(start, emit: emit)
@@ -109,12 +110,20 @@ extension NodeSetup {
     ) throws {
         let isNewMachine = start.isNewMachine && !isMending
         let isFirst = start.isEmpty || !start.isContinued && !directory.awaitsSettings
-        try inherit(estate, after: start, isNewMachine: isNewMachine, becomesHost: becomesHost, &report, emit: emit)
+        let record =
+            try start.isEmpty && isNewMachine || configuration.owner.readOnly ? nil : directory.inheritance.read()
+        let known = record?.isOpen == true ? record : nil
+        try inherit(
+            estate, after: start, since: known, isNewMachine: isNewMachine, becomesHost: becomesHost, &report,
+            emit: emit)
         report.list(hosting, in: file)
         try inheritStores(from: isNewMachine ? estate.settings : nil, into: &report)
         inheritFiles(estate.files, into: &report)
-        guard isNewMachine, isFirst, !configuration.owner.readOnly else { return }
-        try lateSettings(estate, report).begin()
+        if isNewMachine, isFirst, !configuration.owner.readOnly { try lateSettings(estate, report).begin() }
+        // Otherwise the former catalog has told which side changed a setting.
+        guard estate.isComplete, known != nil || start.former == nil else { return }
+        if known == nil { try withholdSets(against: estate.settings, into: &report) }
+        try withholdSets(against: estate.otherSettings, into: &report)
     }
 
     private func complete(_ start: RecoveryStart, emit: Emit) throws {

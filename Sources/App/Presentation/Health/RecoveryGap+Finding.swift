@@ -33,7 +33,8 @@ extension RecoveryGap {
                 .attention, .settingsWithheld, of: name,
                 "the configuration lacks the last known version of \(name)",
                 hint: "copy it from \(SafeText.line(file ?? "recovered-settings.toml")) into the configuration "
-                    + "and run `quloud reload`; to keep your own settings, delete that file")
+                    + "and run `quloud reload`; to keep your own settings, delete that file. "
+                    + "Until then, changes to the configuration are not saved for a recovery")
         case .unknown:
             Finding(
                 .attention, .settingsUnsaved, "cannot check what a recovery would restore: \(name)",

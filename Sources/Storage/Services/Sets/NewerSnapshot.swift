@@ -14,7 +14,7 @@ package struct NewerSnapshot: Codable, Sendable, Equatable {
 }
 
 extension NewerSnapshot {
-    init(_ newest: Snapshot) {
+    package init(_ newest: Snapshot) {
         let folder = newest.roots.first.map { PathText.text(newest.base.appending($0)) } ?? ""
         let set = newest.notes.set
         self.init(

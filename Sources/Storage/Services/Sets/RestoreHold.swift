@@ -14,10 +14,12 @@ package struct RestoreHold: Sendable {
         var sets: [String: RestoreRemainder?] = [:]
         /// Those of them for which a later source has brought newer snapshots.
         var outdated: Set<String> = []
+        /// The ids of those snapshots, where this machine has backed up since, so that they need not be the newest.
+        var arrived: Set<String> = []
     }
 
     /// The first line has the number, and each further line a set. After a tab, the first may have the outdated sets
-    /// and the others a remainder, in JSON.
+    /// and the others a remainder, in JSON. Among the outdated sets, `@` marks the id of a snapshot.
     let file: StateFile<State>
 
     package init(in directory: StateDirectory) {
@@ -28,11 +30,16 @@ package struct RestoreHold: Sendable {
             let (number, outdated) = Self.fields(of: first, [String].self)
             guard outdated != nil || !first.contains("\t") else { return nil }
             let sets = lines.dropFirst().map { Self.fields(of: $0, RestoreRemainder.self) }
+            let marked = Set(outdated ?? []).filter { $0.hasPrefix("@") }
             return UInt64(number).map {
-                State(snapshot: $0, sets: Dictionary(sets, uniquingKeysWith: { $1 }), outdated: Set(outdated ?? []))
+                State(
+                    snapshot: $0, sets: Dictionary(sets, uniquingKeysWith: { $1 }),
+                    outdated: Set(outdated ?? []).subtracting(marked),
+                    arrived: Set(marked.map { String($0.dropFirst()) }))
             }
         } encode: { hold in
-            let first = try Self.line("\(hold.snapshot)", hold.outdated.isEmpty ? nil : hold.outdated.sorted())
+            let outdated = hold.outdated.sorted() + hold.arrived.sorted().map { "@" + $0 }
+            let first = try Self.line("\(hold.snapshot)", hold.outdated.isEmpty ? nil : outdated)
             let lines = try hold.sets.sorted { $0.key < $1.key }.map { try Self.line($0.key, $0.value) }
             return ([first] + lines).flatMap { ($0 + "\n").utf8 }
         }
@@ -52,9 +59,10 @@ package struct RestoreHold: Sendable {
     /// Outdated sets stay on hold too, even those without a schedule.
     package func hold(_ sets: [String], after snapshot: UInt64) throws {
         // A recovery replaces a file that is damaged.
-        let outdated = (try? file.read())?.outdated ?? []
-        let waiting = outdated.union(sets).map { ($0, RestoreRemainder?.none) }
-        try file.write(State(snapshot: snapshot, sets: Dictionary(uniqueKeysWithValues: waiting), outdated: outdated))
+        var state = (try? file.read()) ?? State(snapshot: snapshot)
+        let waiting = state.outdated.union(sets).map { ($0, RestoreRemainder?.none) }
+        (state.snapshot, state.sets) = (snapshot, Dictionary(uniqueKeysWithValues: waiting))
+        try file.write(state)
     }
 
     /// For sets that get their schedule later than the recovery began.

@@ -33,9 +33,13 @@ package struct ForgetByRuleRequest: Operation {
     }
 
     private func chosen(_ owner: OwnerService) throws -> [BackupSet] {
-        if !sets.isEmpty { return try sets.map(owner.sets.named) }
-        let ruled = owner.sets.all.filter { !$0.keep.isEmpty }
+        let ruled = try sets.isEmpty ? owner.sets.all.filter { !$0.keep.isEmpty } : sets.map(owner.sets.named)
         guard !ruled.isEmpty else { throw Self.noPolicy }
+        if !isDry, let set = ruled.first(where: { owner.sources.isUndecided.value($0.name) }) {
+            throw Failure(
+                .failed, "nothing was forgotten, because a recovery has found other settings for the set \(set.name)",
+                hint: "`quloud status` says how to choose between them")
+        }
         return ruled
     }
 }

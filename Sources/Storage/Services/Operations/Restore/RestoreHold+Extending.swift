@@ -14,17 +14,42 @@ extension RestoreHold {
         for snapshot in arrived where needed.contains(snapshot.id) || !snapshot.notes.set.isEmpty {
             state.sets.updateValue(nil, forKey: snapshot.series.key)
             if needed.contains(snapshot.id) { state.outdated.insert(snapshot.series.key) }
+            state.arrived.subtract(after.filter { $0.series == snapshot.series }.map(\.id.description))
         }
         state.snapshot = (before + after).map(\.number).max() ?? 0
         try file.write(state)
     }
 
-    /// The newest snapshot of each outdated set or folder, the oldest first.
+    /// The same for a further recovery, which may come after this machine has backed up its older files.
+    /// - Parameter known: the snapshots that the former catalog had, or had forgotten.
+    /// - Returns: the snapshots that wait for a restore now.
+    package func extend(besides known: Set<SnapshotID>, to after: [Snapshot]) throws -> [Snapshot] {
+        // Without the file, no recovery has supplied this machine's files. Status names a damaged one.
+        guard var state = try? file.read() else { return [] }
+        let arrived = Self.newest(among: after.filter { $0.number > state.snapshot && !known.contains($0.id) })
+        guard !arrived.isEmpty else { return [] }
+        // The new number would otherwise undo the release of the sets that this machine has backed up.
+        let held = try heldSets(among: after.filter { known.contains($0.id) })
+        state.sets = state.sets.filter { held.contains($0.key) }
+        for snapshot in arrived {
+            state.sets.updateValue(nil, forKey: snapshot.series.key)
+            state.outdated.insert(snapshot.series.key)
+            state.arrived.subtract(after.filter { $0.series == snapshot.series }.map(\.id.description))
+            state.arrived.insert(snapshot.id.description)
+        }
+        state.snapshot = after.map(\.number).max() ?? 0
+        try file.write(state)
+        return arrived
+    }
+
+    /// The snapshot that each outdated set or folder waits for, the oldest first.
     package func unrestored(among snapshots: [Snapshot]) throws -> [Snapshot] {
         guard let state = try file.read(), !state.outdated.isEmpty else { return [] }
-        return Self.newest(among: snapshots).filter {
+        let newest = Self.newest(among: snapshots).filter {
             state.outdated.contains($0.series.key) && $0.number <= state.snapshot
         }
+        let arrived = snapshots.filter { state.arrived.contains($0.id.description) }
+        return newest.map { own in arrived.last { $0.series == own.series } ?? own }
     }
 
     /// The owner keeps the files as they are. A schedule still waits for the first backup by hand.
