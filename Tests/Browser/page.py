@@ -150,6 +150,11 @@ def friends_are_let_in(browser, address, code):
         browser.waits()
         check(not browser.unnamed() and browser.ask("document.activeElement.tagName") == "H1",
               f"in {section}, every control has a name, and the focus is on the heading {browser.unnamed() or ''}")
+    browser.ask("[...document.querySelectorAll('button')].find(one => one.textContent.includes('Pause for 2 hours')).click()")
+    browser.sees("Background work is paused until")
+    check(browser.ask("document.activeElement.tagName") == "H1", "the heading keeps the focus when the overview changes")
+    browser.press("Resume")
+    browser.sees_no("Background work is paused until")
 
 
 def files_come_back(browser, household):

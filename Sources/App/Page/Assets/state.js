@@ -48,11 +48,12 @@ export function live(render) {
     const fresh = h("div", {}, render());
     if (fresh.innerHTML === shown) return;
     shown = fresh.innerHTML;
-    const name = (/** @type {Element} */ one) => one.getAttribute("aria-label") ?? one.textContent;
+    // There is one heading, whatever it says now.
+    const name = (/** @type {Element} */ one) => (one.matches("h1") ? "h1" : one.getAttribute("aria-label") ?? one.textContent);
     const focused = document.activeElement && box.contains(document.activeElement) && name(document.activeElement);
     const open = [...box.querySelectorAll("details[open] > summary")].map(name);
     fill(box, [...fresh.childNodes]);
-    for (const one of box.querySelectorAll("a, button, summary")) {
+    for (const one of box.querySelectorAll("a, button, summary, h1")) {
       if (one.matches("summary") && open.includes(name(one))) one.parentElement?.setAttribute("open", "");
       if (name(one) === focused && one instanceof HTMLElement) one.focus({ preventScroll: true });
     }
