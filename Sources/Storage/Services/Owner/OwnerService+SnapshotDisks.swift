@@ -37,16 +37,26 @@ extension OwnerService {
 
     /// What is known to keep a restore from giving back everything. Damage is judged by the newest snapshot of the same
     /// backup, which status has counted already.
-    func obstacle(toRestoring snapshot: Snapshot) async throws -> String? {
-        do { try await requireStore(of: snapshot) } catch let failure as Failure {
-            return "the restore would fail now: \(failure.message)"
-        }
+    func obstacles(toRestoring snapshots: [Snapshot]) async throws -> [String] {
         let newest = try await context.catalog.snapshots().filter { !$0.isOfObject }.bySeries.compactMap(\.last)
-        let name = snapshot.seriesName(among: newest)
-        let backup = try await recoverability().backups.first { [.set, .folders].contains($0.kind) && $0.name == name }
-        guard let backup, !backup.isRestorable else { return nil }
-        let cause = backup.storedSpareHolders < 0 ? "is lost" : "is out of reach"
-        return "some data of \(name) \(cause), so the restore may leave files out; see `quloud status`"
+        var (obstacles, names): ([String], Set<String>) = ([], [])
+        for snapshot in snapshots {
+            do {
+                try await requireStore(of: snapshot)
+                names.insert(snapshot.seriesName(among: newest))
+            } catch let failure as Failure {
+                let text = "the restore would fail now: \(failure.message)"
+                if !obstacles.contains(text) { obstacles.append(text) }
+            }
+        }
+        guard !names.isEmpty else { return obstacles }
+        let backups = try await recoverability().backups.filter { [.set, .folders].contains($0.kind) }
+        for backup in backups where names.contains(backup.name) && !backup.isRestorable {
+            let cause = backup.storedSpareHolders < 0 ? "is lost" : "is out of reach"
+            obstacles.append(
+                "some data of \(backup.name) \(cause), so the restore may leave files out; see `quloud status`")
+        }
+        return obstacles
     }
 
     /// Refuses to read a snapshot whose files are all in stores that are away: each would take its time to fail.

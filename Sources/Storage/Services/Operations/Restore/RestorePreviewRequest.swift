@@ -21,15 +21,15 @@ package struct RestorePreviewRequest: Operation {
         var total = RestorePreviewReport(
             snapshot: newest.id.description, takenAt: newest.createdAt.milliseconds, target: request.target,
             overwrite: request.overwrite)
-        var obstacles: Set<String> = []
+        let allowed = parts.filter { request.refusal(of: $0.choice.snapshot, called: $0.name) == nil }
+        for obstacle in try await owner.obstacles(toRestoring: allowed.map(\.choice.snapshot)) {
+            emit(.note(NoteReport(isWarning: true, text: obstacle)))
+        }
         for part in parts {
             let snapshot = part.choice.snapshot
             if let refusal = request.refusal(of: snapshot, called: part.name) {
                 emit(.note(refusal))
                 continue
-            }
-            if let obstacle = try await owner.obstacle(toRestoring: snapshot), obstacles.insert(obstacle).inserted {
-                emit(.note(NoteReport(isWarning: true, text: obstacle)))
             }
             let before = total
             try await count(part, in: &total, owner, emit: emit)
