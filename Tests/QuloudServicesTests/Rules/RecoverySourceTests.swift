@@ -107,6 +107,23 @@ import Testing
         }
     }
 
+    @Test func aDiskIsBehindUntilItKnowsOfANewMember() async throws {
+        try await ChoosingHome.with(holders: 1) { choosing, home in
+            try await home.backUp("docs")
+            let owner = try await choosing.owner
+            try #require(try await !owner.currentStores().isEmpty)
+            try await home.addHolder()
+            try await home.lookAround()
+            #expect(try await owner.storeStatuses()?.contains(where: \.isCurrent) == false)
+            #expect(try await StoreUpkeep().isCatchUpDue(for: owner))
+
+            try await owner.catchUpStores { _ in }
+            #expect(try await owner.storeStatuses()?.allSatisfy(\.isCurrent) == true)
+            let named = try await NamedSources(owner.context).logged() ?? []
+            #expect(named.contains { $0.id == home.holders[1].keys.id })
+        }
+    }
+
     @Test func aStoreThatWasGivenUpExcusesOnlyWhatTheRecoveryDidNotFind() async throws {
         try await Home.with { home in
             try await home.node().owner().propose(settings: [1])

@@ -51,9 +51,13 @@ package struct NamedSources: Sendable {
 
     /// Whether a member has joined whom the log does not name. A recovery from a store would not wait for it.
     package func lacksMember() async throws -> Bool {
-        guard context.settings.namesSources, !context.settings.isAlone, let named = try? await logged(),
-            !named.contains(.network)
+        // A log with gaps takes no entries.
+        guard context.settings.namesSources, !context.settings.isAlone,
+            try await context.catalog.custody().missing.isEmpty
         else { return false }
+        let named: [RecoverySource]?
+        do { named = try await logged() } catch is WireError { named = [] }
+        guard let named, !named.contains(.network) else { return false }
         let members = try await current(mayAsk: false).filter { !$0.kind.isStore }
         return !Set(members.map(\.id)).isSubset(of: named.map(\.id))
     }

@@ -53,7 +53,7 @@ extension OwnerService {
     /// After work that went on without a full store: frees space in it, and gives it what it has missed.
     func relieveFullStores(_ observer: @escaping Observer) async throws {
         guard !fullStores.isEmpty else { return }
-        let current = try await currentStores()
+        let current = try await filledStores()
         var due: [KnownStore] = []
         for store in fullStores where !current.contains(store.id) {
             if try await mayHaveMoreToFree(store) { due.append(store) }

@@ -6,7 +6,7 @@ extension OwnerService {
     func noteGrowth(of stores: [KnownStore]) async throws {
         let disks = stores.filter { $0.record.space != nil }
         guard !disks.isEmpty, try await context.catalog.head() != nil else { return }
-        let (current, now) = (try await currentStores(), context.time.now)
+        let (current, now) = (try await filledStores(), context.time.now)
         for disk in disks where current.contains(disk.id) {
             guard let used = try? await disk.holder?.usedBytes() else { continue }
             try await context.note(about: disk.id) { record in

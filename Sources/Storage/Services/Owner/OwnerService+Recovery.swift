@@ -61,12 +61,25 @@ extension OwnerService {
 
     /// The same, for work that nobody asked to write history.
     package func saveSettings() async throws {
-        // A recovery may be a drill, and a new head would put the original machine behind.
-        let snapshots = try await context.catalog.snapshots()
-        guard try sources.restoreHold.value?.isUntouched(among: snapshots) != true else { return }
+        guard try await !mayBeDrill() else { return }
         do { try await saveForRecovery() } catch is HistoryError {
             // Status reports it, and nothing can be saved until it is resolved.
         }
+    }
+
+    /// Whether the stores wait for a head that names a new member.
+    func hasUnnamedMember() async throws -> Bool {
+        guard !context.stores.isEmpty, !context.settings.readsOnly, try await NamedSources(context).lacksMember() else {
+            return false
+        }
+        guard try await !awaitsSources() else { return false }
+        return try await !mayBeDrill()
+    }
+
+    /// A recovery may be one, and a new head would put the original machine behind.
+    private func mayBeDrill() async throws -> Bool {
+        guard let hold = sources.restoreHold.value else { return false }
+        return try hold.isUntouched(among: try await context.catalog.snapshots())
     }
 }
 

@@ -9,11 +9,12 @@ extension OwnerService {
         guard !context.stores.writable.isEmpty, try await !awaitsSources() else { return }
         try await fillStores(observer)
         try await relieveFullStores(observer)
+        if try await hasUnnamedMember() { try await saveSettings() }
     }
 
     func fillStores(_ observer: @escaping Observer) async throws {
         let context = await workContext()
-        let behind = context.stores.ids.subtracting(try await currentStores())
+        let behind = context.stores.ids.subtracting(try await filledStores())
         // Before its turn, so that no other work waits while a hung store does not answer.
         try await history.watching { try await HistoryGuard(context).check() }
         _ = try await takingTurns(.healing, observer) { observer, turn in
@@ -22,12 +23,17 @@ extension OwnerService {
             }
         }
         // It may have lacked only the head, which no upload accounts for.
-        context.destinations.apply(.writeSucceeded, to: behind.intersection(try await currentStores()))
+        context.destinations.apply(.writeSucceeded, to: behind.intersection(try await filledStores()))
         _ = try await history.watching { try await ReleaseChunks(context).run(at: context.stores.ids) }
     }
 
-    /// The stores that have the newest head, and all data that can be had.
+    /// The stores from which a recovery would find everything.
     func currentStores() async throws -> Set<NodeID> {
+        try await hasUnnamedMember() ? [] : filledStores()
+    }
+
+    /// The stores that have the newest head, and all data that can be had.
+    func filledStores() async throws -> Set<NodeID> {
         guard try await context.catalog.head() != nil else { return context.stores.ids }
         let (summary, withHead) = (try await context.catalog.summary(), try await context.storesWithNewestHead())
         let whole = context.stores.all.filter { summary.lacking(at: $0.id) <= $0.record.outOfReach }
