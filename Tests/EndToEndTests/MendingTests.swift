@@ -186,7 +186,9 @@ import Testing
 
     /// Puts back a copy of the node from before its policy was lengthened. Returns the snapshots that the newer one keeps.
     /// - Parameter stale: a disk that is away once the copy has been made.
-    private func rollBackPolicy(of site: Site, without stale: String? = nil) async throws -> Set<String> {
+    private func rollBackPolicy(of site: Site, without stale: String? = nil, laterBackups: Int = 2) async throws -> Set<
+        String
+    > {
         let (node, files) = (site.node, FileManager.default)
         try await node.must("sets", "edit", "papers", "--keep-last", "1")
         var ids: Set = [try await site.backUp()]
@@ -194,7 +196,7 @@ import Testing
         try files.copyItem(atPath: node.data, toPath: copy)
         if let stale { try site.move(stale, to: "stale") }
         try await node.must("sets", "edit", "papers", "--keep-last", "9")
-        for _ in 0..<2 { ids.insert(try await site.backUp()) }
+        for _ in 0..<laterBackups { ids.insert(try await site.backUp()) }
         try files.removeItem(atPath: node.data)
         try files.moveItem(atPath: copy, toPath: node.data)
         try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
@@ -230,6 +232,49 @@ import Testing
         try await new.must(
             "recover", "--from", site.folder.path + "/usb", "--words-file", site.words, "--data-dir", new.data)
         #expect(text(new.configuration).contains("keep.last = 9"))
+    }
+
+    @Test func anOldCopyThatHasLostAForkLeavesThemToo() async throws {
+        let site = try await Site(disks: ["odd", "even"])
+        _ = try await rollBackPolicy(of: site, without: "odd", laterBackups: 6)
+        try site.move("even", to: "away")
+        try site.move("stale", to: "odd")
+        try await site.node.must("sets", "edit", "papers", "--keep-last", "2")
+        try await site.backUp()
+        try site.move("away", to: "even")
+        let recovery = try await site.node.run("recover", "--words-file", site.words)
+        #expect(recovery.text.contains("the history forked here"), "\(recovery)")
+        try await site.backUp()
+        let new = Node("new", in: site.folder, Broker.everywhere)
+        let sources = ["odd", "even"].flatMap { ["--from", "\(site.folder.path)/\($0)"] }
+        _ = try await new.run(["recover", "--words-file", site.words, "--data-dir", new.data] + sources)
+        #expect(text(new.configuration).contains("keep.last = 9"))
+    }
+
+    @Test(.longForm) func aPolicyWaitsForSettingsInAnUnreadPartOfTheLog() async throws {
+        let site = try await Site()
+        let (node, files) = (site.node, FileManager.default)
+        try await node.must("sets", "edit", "papers", "--keep-last", "1")
+        let configuration = text(node.configuration)
+        try await node.must("sets", "edit", "papers", "--keep-last", "99")
+        // Enough to move the settings out of the log's tail.
+        for _ in 0..<65 { try await site.backUp() }
+        let store = site.folder.path + "/usb/quloud-store/"
+        let packs = try files.subpathsOfDirectory(atPath: store).filter { $0.count == 67 && !$0.contains(".") }
+        try await site.backUp()
+        for pack in packs { try files.moveItem(atPath: store + pack, toPath: site.folder.path + "/" + pack.suffix(64)) }
+        try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
+        try files.removeItem(atPath: node.data)
+
+        _ = try await node.run("recover", "--words-file", site.words)
+        let waiting = try await gaps(.withheld, of: node)
+        #expect(waiting.count == 1 && waiting.allSatisfy { $0.contains("custody log") }, "\(waiting)")
+        #expect(try await node.run("forget", "--policy").text.contains("nothing was forgotten"))
+
+        for pack in packs { try files.moveItem(atPath: site.folder.path + "/" + pack.suffix(64), toPath: store + pack) }
+        try await node.must("recover", "--words-file", site.words)
+        #expect(try await gaps(.withheld, of: node) == ["set papers (which differs here)"])
+        #expect(text(node.data + "/recovered-settings.toml").contains("keep.last = 99"))
     }
 
     @Test func anOldConfigurationOnANewMachineForgetsNothing() async throws {

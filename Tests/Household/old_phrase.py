@@ -49,6 +49,7 @@ def two_disks(internet):
     def the_new_phrase_takes_over_and_opens_both_disks():
         recover(new, "/mnt/elsewhere", words)
         expect(snapshots(new) == made and not awaited(new), "it has the newest history, and has heard from both")
+        new.sudo("quloud backup documents", 13).says("have not been restored")
         new.sudo("quloud restore --all --to /")
         expect(readme.has_files_of(nas, new, ""), "the files are as in the last backup")
         new.sudo("quloud backup documents")

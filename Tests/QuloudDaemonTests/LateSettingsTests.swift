@@ -113,6 +113,22 @@ import Testing
         }
     }
 
+    @Test func policiesWaitForSettingsThatCouldNotBeRead() async throws {
+        try await withTemporaryFolder { folder in
+            let machine = try Machine(in: folder, Self.set("papers", "keep.last = 1") + Self.set("photos"))
+            let sets = LostSets(configuration: try machine.configuration(), paths: machine.paths)
+            #expect(try sets.withholdPolicies(older: nil, file: machine.file).count == 1)
+            try machine.write(Self.set("papers", "keep.last = 1\nexcludes = [\"a\"]") + Self.set("photos"))
+            let here = try machine.configuration()
+            try machine.directory.closeInheritance(for: here)
+            #expect(["papers", "photos"].map { machine.directory.isUndecided(set: $0, in: here) } == [true, false])
+            #expect(machine.directory.keepsSavedSettings(against: here))
+
+            #expect(try machine.directory.endWaitForUnreadSettings())
+            #expect(!machine.directory.isUndecided(set: "papers", in: here))
+        }
+    }
+
     @Test func aTokenThatTheOwnerHasReplacedStays() async throws {
         try await withTemporaryFolder { folder in
             let machine = try Machine(in: folder, Self.channel())

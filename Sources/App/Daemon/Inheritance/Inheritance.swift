@@ -28,6 +28,8 @@ struct Inheritance: Codable, Sendable, Equatable {
         var own: [String: String]?
         /// The keys in dispute. Without them, any change to the part is the owner's decision.
         var keys: Set<String>?
+        /// Set where the newer settings could not be read, so that nobody knows whether they differ.
+        var isUnread: Bool?
 
         /// A change to other keys decides nothing: suspending a set does not choose its retention policy.
         func isOpen(given values: [String: String]?) -> Bool {
@@ -55,6 +57,14 @@ extension CustodyCatalog {
     /// The settings that wait for the next catalog head. After a recovery, they are from another branch of the history.
     func proposedSettings() async throws -> [UInt8]? {
         SettingsPart.newest(in: try await proposals(limit: .max).map(\.entry))
+    }
+
+    /// Whether the last saved settings may be in a part of the log that a recovery could not read.
+    func mayLackSettings() async throws -> Bool {
+        let missing = try await custody().missing
+        guard !missing.isEmpty else { return false }
+        let later = try await leaves(from: missing.upperBound, limit: .max).map { try $0.entry() }
+        return SettingsPart.newest(in: later) == nil
     }
 }
 
@@ -89,6 +99,17 @@ extension DataDirectory {
         } catch {
             return true
         }
+    }
+
+    /// Ends the wait for settings that could not be read.
+    /// - Returns: whether there was one. The caller then compares the settings.
+    func endWaitForUnreadSettings() throws -> Bool {
+        guard var record = try inheritance.read() else { return false }
+        let read = record.withheld.filter { $0.value.isUnread != true }
+        guard read != record.withheld else { return false }
+        record.withheld = read
+        try inheritance.write(read.isEmpty && !record.isOpen ? nil : record)
+        return true
     }
 
     /// Forgets what the owner has decided on, and the whole record once nothing is left of it.

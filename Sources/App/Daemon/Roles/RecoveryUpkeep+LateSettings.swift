@@ -30,10 +30,7 @@ extension RecoveryUpkeep {
                 }
             }
             guard awaited == 0 else { return true }
-            if let other = try await owner.context.catalog.proposedSettings() {
-                let (sets, file) = (LostSets(configuration: current), file ?? known.file)
-                _ = try await DataDirectory.files.run { try sets.withhold(against: other, file: file) }
-            }
+            try await withholdUncertainSets(of: current, file: file ?? known.file)
             try directory.closeInheritance(for: current)
             return true
         } catch {
@@ -42,14 +39,22 @@ extension RecoveryUpkeep {
         }
     }
 
+    private func withholdUncertainSets(of configuration: Configuration, file: String) async throws {
+        let (sets, catalog) = (LostSets(configuration: configuration), owner.context.catalog)
+        if let other = try await catalog.proposedSettings() {
+            _ = try await DataDirectory.files.run { try sets.withhold(against: other, file: file) }
+        }
+        guard try await catalog.mayLackSettings() else { return }
+        let older = try await catalog.savedSettings()
+        _ = try await DataDirectory.files.run { try sets.withholdPolicies(older: older, file: file) }
+    }
+
     private func news(since known: Inheritance, awaited: Int) async throws -> LateSettings.Found? {
         let catalog = owner.context.catalog
         guard let head = try await catalog.head()?.sequence, head >= known.head else { return nil }
         guard head > known.head || awaited != known.awaited else { return nil }
         // A log with gaps may end in settings that are older still.
-        guard try await catalog.custody().missing.isEmpty, let settings = try await catalog.savedSettings() else {
-            return nil
-        }
+        guard try await !catalog.mayLackSettings(), let settings = try await catalog.savedSettings() else { return nil }
         let files = try await FoundFiles(owner.context)
         // A source that is being read may have brought both meanwhile.
         guard try await catalog.head()?.sequence == head else { return nil }

@@ -15,7 +15,9 @@ struct FormerCatalog: Sendable {
     /// Every head that it knows.
     let history: Set<HeadMark>
     /// Also those that it had forgotten.
-    let snapshots: Set<SnapshotID>
+    let snapshots: [Snapshot]
+    /// Nil if no recovery made it.
+    let recoveredAt: Timestamp?
     /// The settings that it had saved last.
     let settings: [UInt8]?
 
@@ -38,7 +40,8 @@ struct FormerCatalog: Sendable {
         settings = try? await catalog.savedSettings()
         let listed = try await catalog.allSnapshots()
         let forgotten = try? await catalog.forgotten()
-        snapshots = Set(listed.map(\.id) + (forgotten ?? []).map(\.snapshot.id))
+        snapshots = listed + (forgotten ?? []).map(\.snapshot)
+        recoveredAt = record?.at
         guard let head else {
             (isPhraseReplaced, ancestors) = (false, [])
             return

@@ -18,6 +18,18 @@ extension NodeSetup {
             isBrokerHost: configuration.runsSharedBroker)
     }
 
+    /// An old copy that has lost a fork is about to be asked which settings to keep. Those of its own branch are
+    /// proposed again, and the next head would save them over the newer ones before it has answered.
+    func estate(of owner: OwnerService) async throws -> Estate {
+        let estate = try await Estate(owner.context)
+        if let formerHeads, let head = estate.head, !formerHeads.contains(head), estate.isComplete,
+            estate.otherSettings != nil, let newer = estate.settings
+        {
+            try await owner.propose(SettingsPart.split(newer).map { .settingsSaved($0) })
+        }
+        return estate
+    }
+
     /// Applies what has changed since the settings that an earlier recovery took.
     /// - Returns: the sets that the configuration has now.
     func inheritChanges(since known: Inheritance, _ estate: Estate, _ report: inout RecoverReport) throws
@@ -59,9 +71,10 @@ extension NodeSetup {
     }
 
     /// A machine whose files came from an earlier recovery must not bury the snapshots that it has missed.
-    func holdBackups(since former: FormerCatalog, _ estate: Estate, emit: Emit) throws {
+    func holdBackups(since former: FormerCatalog, _ estate: Estate, withForgotten: Bool, emit: Emit) throws {
         guard !configuration.owner.readOnly else { return }
-        let arrived = try RestoreHold(in: directory.state).extend(besides: former.snapshots, to: estate.snapshots)
+        let arrived = try RestoreHold(in: directory.state).holdForMissed(
+            among: estate.snapshots, known: former.snapshots, ownSince: withForgotten ? former.recoveredAt : nil)
         for newer in arrived.map(NewerSnapshot.init) {
             let text =
                 "backups of \(newer.backup) are on hold, because this machine has not restored one of its snapshots; "
@@ -70,13 +83,28 @@ extension NodeSetup {
         }
     }
 
-    /// Names the sets of these settings that the configuration lacks or has differently.
-    func withholdSets(against settings: [UInt8]?, into report: inout RecoverReport) throws {
-        guard let settings else { return }
+    /// Names the sets that the configuration lacks or has differently, where no former catalog tells which side has
+    /// changed them, and those whose last version could not be read.
+    /// - Parameter isMerged: the configuration has taken the changes since an earlier recovery.
+    func withholdSets(_ estate: Estate, after former: FormerCatalog?, isMerged: Bool, into report: inout RecoverReport)
+        throws
+    {
+        guard !configuration.owner.readOnly else { return }
         var here = try ConfigurationEdit(file).before(.current(environment: Environment.all()))
         here.node.dataDirectory = directory.path
         here.owner.readOnly = configuration.owner.readOnly
-        let lost = try LostSets(configuration: here).withhold(against: settings, file: file)
+        let sets = LostSets(configuration: here)
+        var lost: [String] = []
+        if estate.isComplete {
+            // The former catalog has not seen them either.
+            let wereUnread = try directory.endWaitForUnreadSettings()
+            guard isMerged || former == nil || wereUnread else { return }
+            for settings in [isMerged ? nil : estate.settings, estate.otherSettings].compactMap(\.self) {
+                lost += try sets.withhold(against: settings, file: file).filter { !lost.contains($0) }
+            }
+        } else if let head = estate.head, former?.history.contains(head) != true {
+            lost = try sets.withholdPolicies(older: estate.settings, file: file)
+        }
         guard !lost.isEmpty else { return }
         var restored = report.settings ?? RestoredSettings(file: file)
         restored.kept += lost.filter { !restored.kept.contains($0) }

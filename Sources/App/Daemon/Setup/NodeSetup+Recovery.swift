@@ -16,7 +16,7 @@ extension NodeSetup {
         let settings: [UInt8]?
         /// Those of the shorter branch, if the history has forked and that branch has changed them.
         let otherSettings: [UInt8]?
-        /// False when a part of the custody log could not be read.
+        /// False when the last saved settings may be in a part of the custody log that could not be read.
         let isComplete: Bool
         let grants: [NodeID: UInt64]
         let expelledStrangers: Set<Bytes32>
@@ -33,7 +33,7 @@ extension NodeSetup {
             files = try await FoundFiles(context)
             settings = try await catalog.savedSettings()
             otherSettings = try await catalog.proposedSettings()
-            isComplete = try await catalog.custody().missing.isEmpty
+            isComplete = try await !catalog.mayLackSettings()
             grants = try await catalog.grantedBytes()
             expelledStrangers = try await catalog.expelledStrangers()
             pardonedStrangers = try await catalog.expelledStrangers(pardoned: true)
@@ -168,13 +168,13 @@ extension NodeSetup {
                         return report
                     }
                     guard let hub = $0.hosting.value?.hub else {
-                        return (try await recovery(), try await Estate(owner.context))
+                        return (try await recovery(), try await estate(of: owner))
                     }
                     let host = HostRecovery(
                         hub: hub, owner: owner, wait: memberWait, isForMembersOnly: isForMembersOnly,
                         emit: emit)
                     let report = try await host.run(recovery)
-                    return (report, try await Estate(owner.context))
+                    return (report, try await estate(of: owner))
                 }
             } catch let found as HostRecovery.FabricKeyFound {
                 try SecretFile.fabric.write(found.secret, to: directory.fabricKey, replacing: true)

@@ -38,6 +38,7 @@ extension NodeSetup {
         if awaitsFormerPort { setup.configuration.broker.publicHost = "" }
         let lacking = Lacking(setup.configuration)
         setup.forgotten = await forgotten(in: start.aside)
+        setup.formerHeads = start.former?.history
         var request = request
         request.givenUp = start.givenUp.map(\.description)
         do {
@@ -46,7 +47,9 @@ extension NodeSetup {
             try start.requireSuccession(by: estate.history, to: estate.head)
             let hosting = try await rejoin(&report, &estate, request, root: root, logger: logger, emit: emit)
             try saveOptions(hosting: hosting, becomesHost: lacking.members)
-            if let former = start.former, !request.withForgotten { try holdBackups(since: former, estate, emit: emit) }
+            if let replaced = start.replaced {
+                try holdBackups(since: replaced, estate, withForgotten: request.withForgotten, emit: emit)
+            }
             try takeOver(estate, after: start, hosting: hosting, becomesHost: lacking.members, &report, emit: emit)
             if isPseudonym { try keepPseudonymous() }
             try complete(start, emit: emit)
@@ -120,10 +123,7 @@ extension NodeSetup {
         try inheritStores(from: isNewMachine ? estate.settings : nil, into: &report)
         inheritFiles(estate.files, into: &report)
         if isNewMachine, isFirst, !configuration.owner.readOnly { try lateSettings(estate, report).begin() }
-        // Otherwise the former catalog has told which side changed a setting.
-        guard estate.isComplete, known != nil || start.former == nil else { return }
-        if known == nil { try withholdSets(against: estate.settings, into: &report) }
-        try withholdSets(against: estate.otherSettings, into: &report)
+        try withholdSets(estate, after: start.former, isMerged: known != nil, into: &report)
     }
 
     private func complete(_ start: RecoveryStart, emit: Emit) throws {

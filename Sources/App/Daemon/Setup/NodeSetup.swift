@@ -27,6 +27,8 @@ struct NodeSetup: Sendable {
     var isMending = false
     /// The forgotten snapshots of the catalog that a recovery replaces; nil if there is none that can be read.
     var forgotten: [ForgottenSnapshot]?
+    /// The heads that the same catalog knew.
+    var formerHeads: Set<HeadMark>?
 
     var directory: DataDirectory { configuration.directory }
 

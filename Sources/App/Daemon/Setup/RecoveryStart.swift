@@ -14,7 +14,7 @@ struct RecoveryStart: Sendable {
         /// The same owner is here, with an old catalog.
         case repeated(OwnerAside, FormerCatalog?)
         /// The owner that is here may be the same one, under an earlier phrase.
-        case succeeding(OwnerAside, ancestors: Set<HeadMark>)
+        case succeeding(OwnerAside, FormerCatalog)
     }
 
     private let directory: DataDirectory
@@ -52,8 +52,8 @@ struct RecoveryStart: Sendable {
         let former = await FormerCatalog(in: directory)
         let aside = OwnerAside(directory, at: SystemTime().now)
         guard isSamePhrase else {
-            guard let ancestors = former?.ancestors, !ancestors.isEmpty else { throw otherOwner(in: directory, file) }
-            return .succeeding(aside, ancestors: ancestors)
+            guard let former, !former.ancestors.isEmpty else { throw otherOwner(in: directory, file) }
+            return .succeeding(aside, former)
         }
         if mayContinue, former?.isUnfinished == true { return .continued }
         return .repeated(aside, former)
@@ -71,6 +71,9 @@ struct RecoveryStart: Sendable {
     /// The catalog that the same owner had here, if it could be read.
     var former: FormerCatalog? { if case .repeated(_, let former) = kind { former } else { nil } }
 
+    /// The same, also if it was under an earlier phrase.
+    var replaced: FormerCatalog? { if case .succeeding(_, let replaced) = kind { replaced } else { former } }
+
     /// The owner that was here.
     var aside: OwnerAside? {
         switch kind {
@@ -81,7 +84,8 @@ struct RecoveryStart: Sendable {
 
     /// Another phrase may take the place of the one that was here only if its history goes on from that one's.
     func requireSuccession(by history: Set<HeadMark>, to newest: HeadMark?) throws(Failure) {
-        guard case .succeeding(_, let ancestors) = kind else { return }
+        guard case .succeeding(_, let replaced) = kind else { return }
+        let ancestors = replaced.ancestors
         let isLater = newest.map { !ancestors.contains($0) } ?? false
         guard isLater, !history.isDisjoint(with: ancestors) else { throw Self.otherOwner(in: directory, file) }
     }

@@ -16,10 +16,13 @@ package struct RestoreHold: Sendable {
         var outdated: Set<String> = []
         /// The ids of those snapshots, where this machine has backed up since, so that they need not be the newest.
         var arrived: Set<String> = []
+        /// What `snapshot` was when this machine began to back up, if a further recovery has raised it since.
+        var origin: UInt64?
     }
 
     /// The first line has the number, and each further line a set. After a tab, the first may have the outdated sets
-    /// and the others a remainder, in JSON. Among the outdated sets, `@` marks the id of a snapshot.
+    /// and the others a remainder, in JSON. Among the outdated sets, `@` marks the id of a snapshot,
+    /// and `/` the origin.
     let file: StateFile<State>
 
     package init(in directory: StateDirectory) {
@@ -31,15 +34,18 @@ package struct RestoreHold: Sendable {
             guard outdated != nil || !first.contains("\t") else { return nil }
             let sets = lines.dropFirst().map { Self.fields(of: $0, RestoreRemainder.self) }
             let marked = Set(outdated ?? []).filter { $0.hasPrefix("@") }
+            let origin = outdated?.first { $0.hasPrefix("/") }
             return UInt64(number).map {
                 State(
                     snapshot: $0, sets: Dictionary(sets, uniquingKeysWith: { $1 }),
-                    outdated: Set(outdated ?? []).subtracting(marked),
-                    arrived: Set(marked.map { String($0.dropFirst()) }))
+                    outdated: Set(outdated ?? []).subtracting(marked).filter { $0 != origin },
+                    arrived: Set(marked.map { String($0.dropFirst()) }),
+                    origin: origin.flatMap { UInt64($0.dropFirst()) })
             }
         } encode: { hold in
-            let outdated = hold.outdated.sorted() + hold.arrived.sorted().map { "@" + $0 }
-            let first = try Self.line("\(hold.snapshot)", hold.outdated.isEmpty ? nil : outdated)
+            let arrived = hold.outdated.isEmpty ? [] : hold.arrived.sorted().map { "@" + $0 }
+            let details = hold.outdated.sorted() + arrived + [hold.origin.map { "/\($0)" }].compactMap(\.self)
+            let first = try Self.line("\(hold.snapshot)", details.isEmpty ? nil : details)
             let lines = try hold.sets.sorted { $0.key < $1.key }.map { try Self.line($0.key, $0.value) }
             return ([first] + lines).flatMap { ($0 + "\n").utf8 }
         }

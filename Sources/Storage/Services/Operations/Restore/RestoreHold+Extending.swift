@@ -12,34 +12,38 @@ extension RestoreHold {
         // A snapshot whose folders are all in newer ones has nothing to restore.
         let needed = Set(RestorePlan.everything(in: after).map(\.snapshot.id))
         for snapshot in arrived where needed.contains(snapshot.id) || !snapshot.notes.set.isEmpty {
-            state.sets.updateValue(nil, forKey: snapshot.series.key)
+            state.wait(for: snapshot.series, among: after)
             if needed.contains(snapshot.id) { state.outdated.insert(snapshot.series.key) }
-            state.arrived.subtract(after.filter { $0.series == snapshot.series }.map(\.id.description))
         }
         state.snapshot = (before + after).map(\.number).max() ?? 0
         try file.write(state)
     }
 
     /// The same for a further recovery, which may come after this machine has backed up its older files.
-    /// - Parameter known: the snapshots that the former catalog had, or had forgotten.
+    /// - Parameters:
+    ///   - known: the snapshots that the former catalog had, or had forgotten.
+    ///   - ownSince: when this machine began to back up, if the recovery brings back snapshots that it has pruned.
     /// - Returns: the snapshots that wait for a restore now.
-    package func extend(besides known: Set<SnapshotID>, to after: [Snapshot]) throws -> [Snapshot] {
+    package func holdForMissed(among all: [Snapshot], known: [Snapshot], ownSince: Timestamp? = nil) throws
+        -> [Snapshot]
+    {
         // Without the file, no recovery has supplied this machine's files. Status names a damaged one.
         guard var state = try? file.read() else { return [] }
-        let arrived = Self.newest(among: after.filter { $0.number > state.snapshot && !known.contains($0.id) })
-        guard !arrived.isEmpty else { return [] }
+        let origin = state.origin ?? state.snapshot
+        let missed = Self.newest(among: MissedSnapshots(known: known, origin: origin, ownSince: ownSince).among(all))
+        guard !missed.isEmpty else { return [] }
         // The new number would otherwise undo the release of the sets that this machine has backed up.
-        let held = try heldSets(among: after.filter { known.contains($0.id) })
+        let held = try heldSets(among: known)
         state.sets = state.sets.filter { held.contains($0.key) }
-        for snapshot in arrived {
-            state.sets.updateValue(nil, forKey: snapshot.series.key)
+        for snapshot in missed {
+            state.wait(for: snapshot.series, among: all)
             state.outdated.insert(snapshot.series.key)
-            state.arrived.subtract(after.filter { $0.series == snapshot.series }.map(\.id.description))
             state.arrived.insert(snapshot.id.description)
         }
-        state.snapshot = after.map(\.number).max() ?? 0
+        if known.contains(where: { $0.number > origin }) { state.origin = origin }
+        state.snapshot = all.map(\.number).max() ?? 0
         try file.write(state)
-        return arrived
+        return missed
     }
 
     /// The snapshot that each outdated set or folder waits for, the oldest first.
@@ -75,5 +79,13 @@ extension RestoreHold {
 
     private static func newest(among snapshots: [Snapshot]) -> [Snapshot] {
         snapshots.complete.filter { !$0.isOfProgram && $0.notes.importMark == nil }.newestOfEach
+    }
+}
+
+extension RestoreHold.State {
+    /// Whatever the series waited for before no longer counts.
+    fileprivate mutating func wait(for series: Series, among snapshots: [Snapshot]) {
+        sets.updateValue(nil, forKey: series.key)
+        arrived.subtract(snapshots.filter { $0.series == series }.map(\.id.description))
     }
 }
