@@ -13,7 +13,10 @@ package enum ArchiveFormat: String, Decodable, Sendable {
 
 /// An archive as it is written. Whoever writes it takes the bytes away from time to time.
 final class ArchiveStream {
-    private final class Output { var bytes: [UInt8] = [] }
+    private final class Output {
+        var bytes: [UInt8] = []
+        var isRefusing = false
+    }
 
     let format: ArchiveFormat
     private let archive: OpaquePointer
@@ -52,14 +55,16 @@ final class ArchiveStream {
                 { _, context, bytes, count in
                     guard let context else { return -1 }
                     let output = Unmanaged<Output>.fromOpaque(context).takeUnretainedValue()
+                    guard !output.isRefusing else { return -1 }
                     output.bytes.append(contentsOf: UnsafeRawBufferPointer(start: bytes, count: count))
                     return count
                 }, nil))
     }
 
     deinit {
-        // Otherwise freeing an unfinished archive pads its last member to full size, in memory.
-        _ = archive_write_fail(archive)
+        // Freeing closes the archive, which pads an unfinished tar member to full size, in memory. After
+        // `archive_write_fail` it would not close, and would lose a zip archive's compressor.
+        output.isRefusing = format == .tar
         withExtendedLifetime(output) { _ = archive_write_free(archive) }
         if let utf8 { freelocale(utf8) }
     }
