@@ -65,6 +65,15 @@ import Testing
         await running.value
     }
 
+    @Test func aRefusedDiskIsNotCalledUpToDateWhenItIsEjected() async throws {
+        try await withDisk { home, _, owner in
+            let refusal = Failure(.wrongKey, "it has a newer phrase")
+            owner.context.destinations.apply(.refused(refusal), to: owner.context.stores.ids)
+            let ejected = try await home.perform(EjectStoreRequest("usb"))
+            #expect(!ejected.isCurrent && ejected.ejection(.current).contains(refusal.message))
+        }
+    }
+
     @Test func anEjectedDiskIsOffSiteOnlyOnceItIsUnplugged() async throws {
         try await withDisk { home, disk, owner in
             let ejected = try await home.perform(EjectStoreRequest("usb"))

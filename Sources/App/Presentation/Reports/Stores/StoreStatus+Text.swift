@@ -120,7 +120,8 @@ extension StoreStatus {
             currentAt.map { "is behind, and was last up to date \(time.ago($0))" } ?? "has no complete replica yet"
         let hasCaveat = lackingChunks > 0 || staleSince != nil || rehearsalFailedAt != nil || hasNoSnapshot == true
         let current = hasCaveat ? "has " + currentState(time) : "is up to date"
-        let content = isReadOnly ? "is closed" : isAhead == true ? Self.ahead : isCurrent ? current : age
+        let known = isReadOnly ? "is closed" : isAhead == true ? Self.ahead : isCurrent ? current : age
+        let content = (isFull ? nil : problem).map { "could not be used (\(SafeText.line($0)))" } ?? known
         guard isUnmounted != true else { return "\(name) \(content); you can unplug it" }
         return "\(name) \(content); you can unmount \(SafeText.line(movedTo ?? place)), and then unplug it"
     }

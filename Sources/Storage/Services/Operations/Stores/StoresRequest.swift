@@ -43,6 +43,8 @@ package struct EjectStoreRequest: Operation {
             let kind = known.store.site.kind.rawValue
             throw Failure(.usage, "\(store) is a \(kind), which cannot be ejected", hint: "see `quloud help stores`")
         }
+        // Once it is ejected, only the catalog speaks of it, which knows nothing of what was found there.
+        let refusal = known.status.state == .refused ? known.status.cause : nil
         if !isImmediate, known.writable != nil {
             // A moment later, the new head would miss this disk. A full disk must still be ejected, so this may fail.
             do { try await owner.saveSettings() } catch { owner.logger.tellFailure(of: "saving the settings", error) }
@@ -63,9 +65,10 @@ package struct EjectStoreRequest: Operation {
         }
         try await context.stores.unmount.value(known.store.site)
         await context.stores.lookAgain.value()
-        guard let status = try await owner.storeStatuses()?.first(where: { $0.name == store }) else {
+        guard var status = try await owner.storeStatuses()?.first(where: { $0.name == store }) else {
             throw Failure(.notFound, "store \(store) was removed meanwhile")
         }
+        if let refusal { (status.isCurrent, status.problem, status.hint) = (false, refusal.message, refusal.hint) }
         return status
     }
 }
