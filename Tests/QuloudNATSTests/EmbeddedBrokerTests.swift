@@ -204,7 +204,7 @@ struct EmbeddedBrokerTests {
             if restarted, case .running = state { break }
         }
         #expect(try await Self.pid(broker) != first)
-        try await connection.waitUntilConnected(timeout: .seconds(20))
+        try await connection.waitUntilReconnected()
         _ = try await JetStream(connection).accountInfo()
         await broker.stop()
     }

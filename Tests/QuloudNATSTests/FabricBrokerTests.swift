@@ -277,12 +277,11 @@ struct FabricBrokerTests {
         try await bench.owner.publish([Ticket(address: .lane(0), chunk: id, request: [3])])
         try await bench.holders[0].send([5], to: .numbered(1))
         await bench.server.stop()
-        // Both have to notice that it is gone: whoever does not is still connected, to nothing.
         #expect(await fabricFailure { try await bench.owner.has(id, in: mailbox) }?.kind == .unreachable)
         #expect(await fabricFailure { try await bench.holders[0].fetch(id, from: .numbered(1)) }?.kind == .unreachable)
         try await bench.server.start()
         for connection in [bench.owner.connection, bench.holders[0].connection] {
-            try await connection.waitUntilConnected(timeout: .seconds(20))
+            try await connection.waitUntilReconnected()
         }
         #expect(try await !bench.owner.has(id, in: mailbox))
         try await bench.owner.publish(bytes, as: id, in: mailbox)
@@ -328,7 +327,7 @@ struct FabricBrokerTests {
         try damaged.write(to: file)
         try await bench.server.start()
         for connection in [bench.owner.connection, bench.holders[0].connection] {
-            try await connection.waitUntilConnected(timeout: .seconds(20))
+            try await connection.waitUntilReconnected()
         }
         try await bench.owner.publish([Ticket(address: .lane(0), chunk: .numbered(5), request: [5])])
         let tickets = try await bench.holders[0].tickets(from: .lane(0), limit: 1, wait: .seconds(20))
