@@ -4,8 +4,10 @@ import QuloudSystem
 import QuloudTestKit
 import Testing
 
-@Suite struct DiskWatchdogTests {
+@Suite final class DiskWatchdogTests: Sendable {
     private let time = ManualTime()
+
+    deinit { time.end() }
 
     /// Starts a call that blocks until it is ended.
     private func block(_ watchdog: DiskWatchdog, _ access: DiskWatchdog.Access = .read) async throws -> (

@@ -291,7 +291,7 @@ import Testing
     @Test func aBackupFailsWithItsOnlyDisk() async throws {
         try await ChoosingHome.with { choosing, home in
             let place = try #require(choosing.places["usb"])
-            place.blobs.beforeCommit.set { place.setPlugged(false) }
+            place.blobs.beforeCommit.set { [weak place] in place?.setPlugged(false) }
             await #expect(throws: Failure.self) { try await home.backUp("films") }
             #expect(try await home.snapshots().isEmpty)
         }

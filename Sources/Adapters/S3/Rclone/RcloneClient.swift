@@ -30,9 +30,10 @@ final class RcloneClient: ObjectClient {
     /// Bytes a second. With less, the uploads that share it would miss their deadlines.
     private static let leastLimit = Double(4 * S3Settings.leastRate)
     private static let remote = RcloneSandbox.alias + ":"
-    private static let root = JSONValue.string(remote)
-    private static let spool = JSONValue.string(RcloneSandbox.writable)
-    private static let brief: JSONValue = ["noModTime": true, "noMimeType": true]
+    // Not stored: the leak check cannot follow the tagged pointer of an indirect case.
+    private static var root: JSONValue { .string(remote) }
+    private static var spool: JSONValue { .string(RcloneSandbox.writable) }
+    private static var brief: JSONValue { ["noModTime": true, "noMimeType": true] }
 
     let line: RcloneLine
     private let sweptAt = Mutex<Duration?>(nil)
