@@ -251,30 +251,70 @@ import Testing
         #expect(text(new.configuration).contains("keep.last = 9"))
     }
 
-    @Test(.longForm) func aPolicyWaitsForSettingsInAnUnreadPartOfTheLog() async throws {
+    /// Backs up until the settings have left the log's tail, and takes the packs that have them off a disk.
+    /// - Returns: what puts them back.
+    private func hideSettings(of site: Site, on disk: String) async throws -> () throws -> Void {
+        for _ in 0..<65 { try await site.backUp() }
+        let store = "\(disk)/quloud-store/"
+        let paths = try FileManager.default.subpathsOfDirectory(atPath: "\(site.folder.path)/\(store)")
+        let packs = paths.filter { $0.count == 67 && !$0.contains(".") }
+        try await site.backUp()
+        for pack in packs { try site.move(store + pack, to: String(pack.suffix(64))) }
+        return { for pack in packs { try site.move(String(pack.suffix(64)), to: store + pack) } }
+    }
+
+    @Test(.longForm, arguments: [false, true])
+    func aPolicyWaitsForSettingsInAnUnreadPartOfTheLog(recoversAgain: Bool) async throws {
         let site = try await Site()
-        let (node, files) = (site.node, FileManager.default)
+        let node = site.node
         try await node.must("sets", "edit", "papers", "--keep-last", "1")
         let configuration = text(node.configuration)
         try await node.must("sets", "edit", "papers", "--keep-last", "99")
-        // Enough to move the settings out of the log's tail.
-        for _ in 0..<65 { try await site.backUp() }
-        let store = site.folder.path + "/usb/quloud-store/"
-        let packs = try files.subpathsOfDirectory(atPath: store).filter { $0.count == 67 && !$0.contains(".") }
-        try await site.backUp()
-        for pack in packs { try files.moveItem(atPath: store + pack, toPath: site.folder.path + "/" + pack.suffix(64)) }
+        let putBack = try await hideSettings(of: site, on: "usb")
         try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
-        try files.removeItem(atPath: node.data)
+        try FileManager.default.removeItem(atPath: node.data)
 
         _ = try await node.run("recover", "--words-file", site.words)
-        let waiting = try await gaps(.withheld, of: node)
-        #expect(waiting.count == 1 && waiting.allSatisfy { $0.contains("custody log") }, "\(waiting)")
+        let status = try await node.run("status").text
+        #expect(status.contains("custody log") && !status.contains("copy it from"), "\(status)")
+        #expect(try await gaps(.unread, of: node).count == 1)
         #expect(try await node.run("forget", "--policy").text.contains("nothing was forgotten"))
 
-        for pack in packs { try files.moveItem(atPath: site.folder.path + "/" + pack.suffix(64), toPath: store + pack) }
-        try await node.must("recover", "--words-file", site.words)
+        try putBack()
+        _ = try await node.run(recoversAgain ? ["recover", "--words-file", site.words] : ["repair"])
+        #expect(try await gaps(.unread, of: node).isEmpty)
         #expect(try await gaps(.withheld, of: node) == ["set papers (which differs here)"])
         #expect(text(node.data + "/recovered-settings.toml").contains("keep.last = 99"))
+    }
+
+    @Test(.longForm) func anOldCopyThatHasLostAForkLeavesUnreadSettingsToo() async throws {
+        let site = try await Site(disks: ["odd", "even"])
+        let (node, copy) = (site.node, site.folder.path + "/copy")
+        try await site.backUp()
+        let configuration = text(node.configuration)
+        try FileManager.default.copyItem(atPath: node.data, toPath: copy)
+        try site.move("odd", to: "stale")
+        try await node.must("sets", "edit", "papers", "--keep-last", "99")
+        let putBack = try await hideSettings(of: site, on: "even")
+        try FileManager.default.removeItem(atPath: node.data)
+        try FileManager.default.moveItem(atPath: copy, toPath: node.data)
+        try configuration.write(toFile: node.configuration, atomically: false, encoding: .utf8)
+        try site.move("even", to: "away")
+        try site.move("stale", to: "odd")
+        try await node.must("sets", "edit", "papers", "--keep-last", "2")
+        try await site.backUp()
+        try site.move("away", to: "even")
+
+        let recovery = try await node.run("recover", "--words-file", site.words)
+        #expect(try await gaps(.unread, of: node).count == 1, "\(recovery)")
+        try putBack()
+        _ = try await node.run("repair")
+        try await site.backUp()
+        #expect(try await gaps(.withheld, of: node) == ["set papers (which differs here)"])
+        let new = Node("new", in: site.folder, Broker.everywhere)
+        let sources = ["odd", "even"].flatMap { ["--from", "\(site.folder.path)/\($0)"] }
+        _ = try await new.run(["recover", "--words-file", site.words, "--data-dir", new.data] + sources)
+        #expect(text(new.configuration).contains("keep.last = 99"))
     }
 
     @Test func anOldConfigurationOnANewMachineForgetsNothing() async throws {
@@ -329,6 +369,25 @@ import Testing
         #expect(refused.exit == .code(13) && refused.text.contains(missed.prefix(12)), "\(refused)")
         try await new.must("restore", missed, "--to", "/", "--overwrite")
         #expect(text(site.papers + "/news") == news)
+        #expect(try await gaps(.awaitingRestore, of: new).isEmpty)
+    }
+
+    @Test func aHoldDoesNotRecommendASnapshotThatWasForgotten() async throws {
+        let site = try await Site()
+        try await site.backUp()
+        let bad = try await site.backUp()
+        try await site.node.must("forget", bad)
+        let (new, usb) = (Node("new", in: site.folder, Broker.everywhere), site.folder.path + "/usb")
+        try await new.must("recover", "--from", usb, "--words-file", site.words, "--data-dir", new.data)
+        try await new.must("restore", "papers", "--to", "/", "--overwrite")
+
+        let recovery = try await new.run("recover", "--with-forgotten", "--words-file", site.words)
+        for said in [recovery, try await new.run("status"), try await new.run("backup", "papers")] {
+            #expect(said.text.contains("look at it first with `quloud ls \(bad.prefix(12))`"), "\(said)")
+        }
+        try await new.must("ls", String(bad.prefix(12)))
+        try await new.must("accept", "papers")
+        try await new.must("backup", "papers")
         #expect(try await gaps(.awaitingRestore, of: new).isEmpty)
     }
 

@@ -113,19 +113,23 @@ import Testing
         }
     }
 
-    @Test func policiesWaitForSettingsThatCouldNotBeRead() async throws {
+    @Test(arguments: ["", "keep.last = 1"])
+    func nothingIsSavedOrForgottenWhileTheLastSettingsAreUnread(policy: String) async throws {
         try await withTemporaryFolder { folder in
-            let machine = try Machine(in: folder, Self.set("papers", "keep.last = 1") + Self.set("photos"))
+            let machine = try Machine(in: folder, Self.set("papers", policy))
             let sets = LostSets(configuration: try machine.configuration(), paths: machine.paths)
-            #expect(try sets.withholdPolicies(older: nil, file: machine.file).count == 1)
-            try machine.write(Self.set("papers", "keep.last = 1\nexcludes = [\"a\"]") + Self.set("photos"))
+            let unread = UnreadSettings(sets: sets, file: machine.file)
+            try unread.begin(logSize: 70)
+            try machine.write(Self.set("papers", "keep.last = 2"))
             let here = try machine.configuration()
             try machine.directory.closeInheritance(for: here)
-            #expect(["papers", "photos"].map { machine.directory.isUndecided(set: $0, in: here) } == [true, false])
+            #expect(try unread.logSize() == 70)
+            #expect(machine.directory.isUndecided(set: "papers", in: here))
             #expect(machine.directory.keepsSavedSettings(against: here))
 
-            #expect(try machine.directory.endWaitForUnreadSettings())
-            #expect(!machine.directory.isUndecided(set: "papers", in: here))
+            try unread.end()
+            #expect(!machine.directory.keepsSavedSettings(against: here))
+            #expect(!FileAccess.exists(machine.directory.recoveredSettings))
         }
     }
 

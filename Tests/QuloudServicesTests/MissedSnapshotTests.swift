@@ -18,9 +18,10 @@ import Testing
         let found = Sample.snapshot(number, at: seconds)
         let all = (known + more + [found]).inHistoryOrder
         let missed = try hold.holdForMissed(
-            among: all, known: known + more, ownSince: withForgotten ? Timestamp(seconds: 1000) : nil)
-        #expect(try hold.unrestored(among: all) == missed)
-        return missed == [found]
+            among: all, known: known + more, withForgotten: withForgotten, recoveredAt: Timestamp(seconds: 1000))
+        #expect(try hold.gaps(scheduled: [], among: all).map(\.newer) == missed)
+        #expect(missed.allSatisfy { $0.advice.contains("may have been forgotten") == withForgotten })
+        return missed.map(\.snapshot) == [found.id.description]
     }
 
     @Test func aMoreRecentSnapshotOfAShorterBranchIsMissed() throws { #expect(try missed(8, at: 200)) }
@@ -32,6 +33,13 @@ import Testing
     @Test func ofTheForgottenOnlyThoseOfTheLostMachineAreMissed() throws {
         #expect(try !missed(20, at: 2000, withForgotten: true))
         #expect(try missed(12, at: 200, withForgotten: true))
+    }
+
+    @Test(arguments: [false, true]) func aSetThatWasForgottenWholeIsNotHeld(withForgotten: Bool) throws {
+        let all = [Sample.snapshot(12, at: 200)]
+        let missed = try hold.holdForMissed(among: all, known: [], withForgotten: withForgotten, recoveredAt: nil)
+        #expect(missed.isEmpty == withForgotten)
+        #expect(try hold.isUntouched(among: all))
     }
 
     @Test func aThirdRecoveryIsNotMeasuredAgainstTheMachinesOwnBackups() throws {

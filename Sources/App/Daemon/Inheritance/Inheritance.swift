@@ -22,14 +22,17 @@ struct Inheritance: Codable, Sendable, Equatable {
     /// Newer settings that the owner has to decide on, by the id of their part.
     var withheld: [String: Withheld] = [:]
 
+    /// The id that stands for all settings, where the last saved ones could not be read.
+    static let unread = "unread"
+
     struct Withheld: Codable, Sendable, Equatable {
         var title: String
         /// What this machine had.
         var own: [String: String]?
         /// The keys in dispute. Without them, any change to the part is the owner's decision.
         var keys: Set<String>?
-        /// Set where the newer settings could not be read, so that nobody knows whether they differ.
-        var isUnread: Bool?
+        /// For `unread`: the size of the custody log when its settings could not be read.
+        var logSize: UInt64?
 
         /// A change to other keys decides nothing: suspending a set does not choose its retention policy.
         func isOpen(given values: [String: String]?) -> Bool {
@@ -58,14 +61,6 @@ extension CustodyCatalog {
     func proposedSettings() async throws -> [UInt8]? {
         SettingsPart.newest(in: try await proposals(limit: .max).map(\.entry))
     }
-
-    /// Whether the last saved settings may be in a part of the log that a recovery could not read.
-    func mayLackSettings() async throws -> Bool {
-        let missing = try await custody().missing
-        guard !missing.isEmpty else { return false }
-        let later = try await leaves(from: missing.upperBound, limit: .max).map { try $0.entry() }
-        return SettingsPart.newest(in: later) == nil
-    }
 }
 
 extension DataDirectory {
@@ -93,23 +88,12 @@ extension DataDirectory {
     /// Also if the record is damaged.
     func isUndecided(set name: String, in configuration: Configuration) -> Bool {
         let formerNames = configuration.backups.first { $0.name == name }?.formerNames ?? []
-        let ids = ([name] + formerNames).map(SettingsMerge.id(ofSet:))
+        let ids = ([name] + formerNames).map(SettingsMerge.id(ofSet:)) + [Inheritance.unread]
         do {
             return try inheritance.read()?.undecided(in: configuration).keys.contains(where: ids.contains) == true
         } catch {
             return true
         }
-    }
-
-    /// Ends the wait for settings that could not be read.
-    /// - Returns: whether there was one. The caller then compares the settings.
-    func endWaitForUnreadSettings() throws -> Bool {
-        guard var record = try inheritance.read() else { return false }
-        let read = record.withheld.filter { $0.value.isUnread != true }
-        guard read != record.withheld else { return false }
-        record.withheld = read
-        try inheritance.write(read.isEmpty && !record.isOpen ? nil : record)
-        return true
     }
 
     /// Forgets what the owner has decided on, and the whole record once nothing is left of it.

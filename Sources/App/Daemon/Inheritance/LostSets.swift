@@ -19,41 +19,25 @@ struct LostSets: Sendable {
         guard !configuration.owner.readOnly, let other = try? PortableSettings(stored: found, paths: paths),
             other.backups.contains(where: isAtRisk)
         else { return [] }
-        return try withhold(differences(from: other), copy: found, file: file)
-    }
-
-    /// The same for every set with a retention policy, where the last saved settings could not be read.
-    /// - Parameter older: the last that could be.
-    func withholdPolicies(older: [UInt8]?, file: String) throws -> [String] {
-        guard !configuration.owner.readOnly else { return [] }
-        let reason =
-            "which may be in a part of the custody log that no holder returned; "
-            + "run `quloud recover` again when more holders are online"
-        var unread: [String: Inheritance.Withheld] = [:]
-        for part in SettingsMerge.parts(of: configuration) where part.section == "backup" {
-            let keys = Set(part.values.keys.filter { $0.hasPrefix("backup.keep.") })
-            guard !keys.isEmpty else { continue }
-            unread[part.id] = .init(title: "\(part.title) (\(reason))", own: part.values, keys: keys, isUnread: true)
-        }
-        return unread.isEmpty ? [] : try withhold(unread, copy: older ?? [], file: file)
-    }
-
-    private func withhold(_ differing: [String: Inheritance.Withheld], copy found: [UInt8], file: String) throws
-        -> [String]
-    {
-        let directory = configuration.directory
-        var record =
-            try directory.inheritance.read()
-            ?? Inheritance(file: file, head: 0, awaited: 0, settings: "", isOpen: false)
-        record.withheld = record.undecided(in: configuration)
+        let (directory, differing) = (configuration.directory, differences(from: other))
+        var record = try openRecord(file: file)
         // Otherwise the file is in use, and status already points to it.
-        if record.withheld.isEmpty {
+        if record.withheld.keys.allSatisfy({ $0 == Inheritance.unread }) {
             let copy = Array(directory.recoveredSettings.utf8)
             try AtomicFile.write(found, to: copy, permissions: 0o600, replacing: true)
         }
         record.withheld.merge(differing) { known, _ in known }
         try directory.inheritance.write(record)
         return differing.values.map(\.title).sorted()
+    }
+
+    /// The record without what the owner has decided on, or a new one.
+    func openRecord(file: String) throws -> Inheritance {
+        var record =
+            try configuration.directory.inheritance.read()
+            ?? Inheritance(file: file, head: 0, awaited: 0, settings: "", isOpen: false)
+        record.withheld = record.undecided(in: configuration)
+        return record
     }
 
     /// This machine's version of a set, also if either side has renamed it.

@@ -14,7 +14,11 @@ extension RecoveryUpkeep {
     @discardableResult
     func takeLateSettings(into file: String? = nil, reload: () async throws -> Void = {}) async -> Bool {
         do {
-            guard let known = try directory.inheritance.read(), known.isOpen else { return true }
+            guard let known = try directory.inheritance.read() else { return true }
+            guard known.isOpen else {
+                try await compare(UnreadSettings(sets: LostSets(configuration: configuration), file: known.file))
+                return true
+            }
             // Counted first: once none is left, the catalog has the last word of all.
             let awaited = try await owner.context.catalog.awaitedSources().count
             var current = configuration
@@ -44,9 +48,26 @@ extension RecoveryUpkeep {
         if let other = try await catalog.proposedSettings() {
             _ = try await DataDirectory.files.run { try sets.withhold(against: other, file: file) }
         }
-        guard try await catalog.mayLackSettings() else { return }
-        let older = try await catalog.savedSettings()
-        _ = try await DataDirectory.files.run { try sets.withholdPolicies(older: older, file: file) }
+        let (unread, size) = (UnreadSettings(sets: sets, file: file), try await catalog.custody().log.size)
+        // A later source may have made the log longer since the wait began.
+        guard try await catalog.mayLackSettings() || unread.logSize() != nil else { return }
+        try await DataDirectory.files.run { try unread.begin(logSize: size) }
+    }
+
+    /// Ends the wait once the node has read the rest of the log.
+    private func compare(_ unread: UnreadSettings) async throws {
+        let catalog = owner.context.catalog
+        guard let size = try unread.logSize(), try await !catalog.mayLackSettings() else { return }
+        let found = try await catalog.savedSettings(below: size)
+        // Those of a fork's other branch were waiting, and follow them into the log.
+        let other = try await catalog.savedSettings(orProposed: true)
+        try await DataDirectory.files.run {
+            for settings in [found, other].compactMap(\.self) {
+                _ = try unread.sets.withhold(against: settings, file: unread.file)
+            }
+        }
+        if let found { try await owner.propose(settings: found) }
+        try await DataDirectory.files.run { try unread.end() }
     }
 
     private func news(since known: Inheritance, awaited: Int) async throws -> LateSettings.Found? {

@@ -66,8 +66,11 @@ struct RecoveryUpkeep: Sendable {
         let snapshots = try await owner.context.catalog.snapshots()
         let waiting = try RestoreHold(in: directory.state).gaps(scheduled: scheduled, among: snapshots)
         // Status names a damaged file by itself.
-        let withheld = (try? directory.inheritance.read())?.undecided(in: configuration).values.map(\.title) ?? []
-        let unapplied = withheld.sorted().map { RecoveryGap(.withheld, name: $0, file: directory.recoveredSettings) }
+        let withheld = (try? directory.inheritance.read())?.undecided(in: configuration) ?? [:]
+        let unapplied = withheld.sorted { $0.value.title < $1.value.title }.map { id, one in
+            RecoveryGap(
+                id == Inheritance.unread ? .unread : .withheld, name: one.title, file: directory.recoveredSettings)
+        }
         var unsaved = try await owner.recoveryGaps(settings: settings)
         // They wait for that decision, and not for a destination.
         if !unapplied.isEmpty { unsaved.removeAll { $0.kind == .settings } }

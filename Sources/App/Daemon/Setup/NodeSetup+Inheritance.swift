@@ -22,7 +22,9 @@ extension NodeSetup {
     /// proposed again, and the next head would save them over the newer ones before it has answered.
     func estate(of owner: OwnerService) async throws -> Estate {
         let estate = try await Estate(owner.context)
-        if let formerHeads, let head = estate.head, !formerHeads.contains(head), estate.isComplete,
+        // An earlier recovery may have seen this head, but not its settings.
+        let wereUnread = (try? directory.inheritance.read())?.withheld[Inheritance.unread] != nil
+        if let formerHeads, let head = estate.head, !formerHeads.contains(head) || wereUnread, estate.hasLastSettings,
             estate.otherSettings != nil, let newer = estate.settings
         {
             try await owner.propose(SettingsPart.split(newer).map { .settingsSaved($0) })
@@ -37,7 +39,7 @@ extension NodeSetup {
     {
         let late = lateSettings(estate, report)
         // A log with gaps may end in settings that are older still.
-        if estate.isComplete, estate.settings != nil { report.settings = try late.take(after: known) }
+        if estate.hasLastSettings, estate.settings != nil { report.settings = try late.take(after: known) }
         let written = try ConfigurationEdit(file).before(late.paths)
         if late.found.awaited == 0 {
             var here = written
@@ -50,7 +52,7 @@ extension NodeSetup {
     /// Names what the history has changed since this data directory was copied, until the owner has decided on it.
     /// Nothing is applied: whoever else has the phrase could choose what a working machine reads and runs.
     func withholdChanges(since former: FormerCatalog, _ estate: Estate, _ report: inout RecoverReport) throws {
-        guard !configuration.owner.readOnly, estate.isComplete, let head = estate.head else { return }
+        guard !configuration.owner.readOnly, estate.hasLastSettings, let head = estate.head else { return }
         // An old copy that has gone on backing up may have the longer branch of a fork.
         guard let newer = former.history.contains(head) ? estate.otherSettings : estate.settings,
             newer != PortableSettings(configuration).stored
@@ -74,11 +76,12 @@ extension NodeSetup {
     func holdBackups(since former: FormerCatalog, _ estate: Estate, withForgotten: Bool, emit: Emit) throws {
         guard !configuration.owner.readOnly else { return }
         let arrived = try RestoreHold(in: directory.state).holdForMissed(
-            among: estate.snapshots, known: former.snapshots, ownSince: withForgotten ? former.recoveredAt : nil)
-        for newer in arrived.map(NewerSnapshot.init) {
+            among: estate.snapshots, known: former.snapshots, withForgotten: withForgotten,
+            recoveredAt: former.recoveredAt)
+        for newer in arrived {
             let text =
                 "backups of \(newer.backup) are on hold, because this machine has not restored one of its snapshots; "
-                + "run `\(newer.restoreCommand)`, or `\(newer.acceptCommand)` to keep the files as they are"
+                + newer.advice
             emit(.note(NoteReport(isWarning: true, text: text)))
         }
     }
@@ -86,25 +89,31 @@ extension NodeSetup {
     /// Names the sets that the configuration lacks or has differently, where no former catalog tells which side has
     /// changed them, and those whose last version could not be read.
     /// - Parameter isMerged: the configuration has taken the changes since an earlier recovery.
-    func withholdSets(_ estate: Estate, after former: FormerCatalog?, isMerged: Bool, into report: inout RecoverReport)
-        throws
-    {
+    func withholdSets(
+        _ estate: Estate, after former: FormerCatalog?, isMerged: Bool, into report: inout RecoverReport, emit: Emit
+    ) throws {
         guard !configuration.owner.readOnly else { return }
         var here = try ConfigurationEdit(file).before(.current(environment: Environment.all()))
         here.node.dataDirectory = directory.path
         here.owner.readOnly = configuration.owner.readOnly
         let sets = LostSets(configuration: here)
-        var lost: [String] = []
-        if estate.isComplete {
-            // The former catalog has not seen them either.
-            let wereUnread = try directory.endWaitForUnreadSettings()
-            guard isMerged || former == nil || wereUnread else { return }
-            for settings in [isMerged ? nil : estate.settings, estate.otherSettings].compactMap(\.self) {
-                lost += try sets.withhold(against: settings, file: file).filter { !lost.contains($0) }
-            }
-        } else if let head = estate.head, former?.history.contains(head) != true {
-            lost = try sets.withholdPolicies(older: estate.settings, file: file)
+        let unread = UnreadSettings(sets: sets, file: file)
+        guard estate.hasLastSettings else {
+            guard let head = estate.head, former?.history.contains(head) != true else { return }
+            try unread.begin(logSize: estate.logSize)
+            let text =
+                "the last saved ones may be in a part of the custody log that no holder has returned, "
+                + "so no retention policy is applied for now; see `quloud status`"
+            return emit(OperationEvent(Note(.recoveryGap, subject: "settings", text)))
         }
+        // The former catalog has not seen them either.
+        let wereUnread = try unread.logSize() != nil
+        guard isMerged || former == nil || wereUnread else { return }
+        var lost: [String] = []
+        for settings in [isMerged ? nil : estate.settings, estate.otherSettings].compactMap(\.self) {
+            lost += try sets.withhold(against: settings, file: file).filter { !lost.contains($0) }
+        }
+        try unread.end()
         guard !lost.isEmpty else { return }
         var restored = report.settings ?? RestoredSettings(file: file)
         restored.kept += lost.filter { !restored.kept.contains($0) }

@@ -17,7 +17,8 @@ extension NodeSetup {
         /// Those of the shorter branch, if the history has forked and that branch has changed them.
         let otherSettings: [UInt8]?
         /// False when the last saved settings may be in a part of the custody log that could not be read.
-        let isComplete: Bool
+        let hasLastSettings: Bool
+        let logSize: UInt64
         let grants: [NodeID: UInt64]
         let expelledStrangers: Set<Bytes32>
         let pardonedStrangers: Set<Bytes32>
@@ -33,7 +34,8 @@ extension NodeSetup {
             files = try await FoundFiles(context)
             settings = try await catalog.savedSettings()
             otherSettings = try await catalog.proposedSettings()
-            isComplete = try await !catalog.mayLackSettings()
+            hasLastSettings = try await !catalog.mayLackSettings()
+            logSize = try await catalog.custody().log.size
             grants = try await catalog.grantedBytes()
             expelledStrangers = try await catalog.expelledStrangers()
             pardonedStrangers = try await catalog.expelledStrangers(pardoned: true)
@@ -92,7 +94,7 @@ extension NodeSetup {
         }
         let saved = try? PortableSettings(
             stored: estate.settings ?? [], paths: .current(environment: Environment.all()))
-        if !isMarked, estate.settings != nil || estate.isComplete {
+        if !isMarked, estate.settings != nil || estate.hasLastSettings {
             try checkPseudonym(saved?.values.contains { $0.key.path == "strangers.pseudonymous" })
         }
         try await expelAgain(estate)
@@ -208,7 +210,7 @@ extension NodeSetup {
                 becomesHost: becomesHost)
             (report.settings, sets) = try back.run(settings, merges: isNewMachine)
             if let former = start.former { try withholdChanges(since: former, estate, &report) }
-        } else if !estate.isComplete {
+        } else if !estate.hasLastSettings {
             let text =
                 "not recovered; they may be in a part of the custody log that no holder returned, so run "
                 + "`quloud recover` again when more holders are online"

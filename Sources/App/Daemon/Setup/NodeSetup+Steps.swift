@@ -123,7 +123,7 @@ extension NodeSetup {
         try inheritStores(from: isNewMachine ? estate.settings : nil, into: &report)
         inheritFiles(estate.files, into: &report)
         if isNewMachine, isFirst, !configuration.owner.readOnly { try lateSettings(estate, report).begin() }
-        try withholdSets(estate, after: start.former, isMerged: known != nil, into: &report)
+        try withholdSets(estate, after: start.former, isMerged: known != nil, into: &report, emit: emit)
     }
 
     private func complete(_ start: RecoveryStart, emit: Emit) throws {

@@ -64,6 +64,8 @@ const accept = (_, { accepts: set }) => set !== undefined && button("This is int
 function endHold(set, { hint, snapshot }) {
   const mayRestore = !hint.startsWith("to restore the rest, run `sudo ");
   if (snapshot === undefined) return [mayRestore && restoreEverythingButton({ class: "primary" }), backUpButton(set)];
+  const isRevived = overview.status.machine.recoveryGaps?.some(({ newer }) => newer?.snapshot === snapshot && newer.isRevived);
+  if (isRevived) return [h("a.button", { href: address("restore", { snapshot }) }, "Look at the snapshot"), keepFiles(set)];
   const restore = () => restoreSelections(`the newest snapshot of ${set}`, [{ snapshot, paths: [] }], "overwrite");
   return [mayRestore && button("Restore the newest…", restore, { class: "primary" }), keepFiles(set)];
 }

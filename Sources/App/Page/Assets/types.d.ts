@@ -76,7 +76,10 @@ interface Status {
   node: string; findings: Finding[]; owner?: OwnerState;
   holder?: { storedBytes: number; capacityBytes: number; freeBytes: number; leavesAt?: number; bucket?: Bucket };
   waiting?: string; strangers?: Strangers;
-  machine: { isBrokerAway?: boolean; hub?: { hosts: BrokerHost[] }; links?: { peers: { node: string; path: string; isLocal?: boolean; obstacle?: string }[] } };
+  machine: {
+    isBrokerAway?: boolean; hub?: { hosts: BrokerHost[] }; links?: { peers: { node: string; path: string; isLocal?: boolean; obstacle?: string }[] };
+    recoveryGaps?: { newer?: { snapshot: string; isRevived?: boolean } }[];
+  };
 }
 interface Day { proofs: number; failures: number; presence?: number }
 interface Friend {

@@ -43,7 +43,8 @@ extension StatusReport {
         }
         report.machine.notifierProblems = machine.notifierProblems?.map { _ in Self.hidden }
         report.machine.recoveryGaps = machine.recoveryGaps?.map {
-            [.unknown, .withheld].contains($0.kind) ? RecoveryGap($0.kind, name: Self.hidden, since: $0.since) : $0
+            [.unknown, .withheld, .unread].contains($0.kind)
+                ? RecoveryGap($0.kind, name: Self.hidden, since: $0.since) : $0
         }
         for (index, gap) in (machine.recoveryGaps ?? []).enumerated() where gap.newer?.isOfSet == false {
             report.machine.recoveryGaps?[index].name = "(hidden)"

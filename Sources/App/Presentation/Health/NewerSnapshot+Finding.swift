@@ -8,13 +8,16 @@ extension NewerSnapshot {
         let rest = remainder.map {
             "; its restore left out \(HumanText.count($0.count, "file or folder", "files or folders"))"
         }
-        let restore = remainder.map { "to restore the rest, run `\($0.command)`" } ?? "run `\(restoreCommand)`"
-        let effect = remainder?.needsOverwrite == false ? "" : ", which replaces files that differ"
+        let finishing = remainder.map {
+            let effect = $0.needsOverwrite ? ", which replaces files that differ" : ""
+            return "to restore the rest, run `\($0.command)`\(effect); "
+                + "to keep the files as they are, run `\(acceptCommand)`"
+        }
         var finding = Finding(
             .attention, .paused, of: backup,
             "backups of \(name) are on hold, because newer snapshots have arrived than any that were restored "
                 + "(the newest is of \(time.date(takenAt))\(rest ?? ""))",
-            hint: "\(restore)\(effect); to keep the files as they are, run `\(acceptCommand)`")
+            hint: finishing ?? advice)
         (finding.snapshot, finding.accepts) = (snapshot, backup)
         return finding
     }

@@ -35,6 +35,14 @@ extension RecoveryGap {
                 hint: "copy it from \(SafeText.line(file ?? "recovered-settings.toml")) into the configuration "
                     + "and run `quloud reload`; to keep your own settings, delete that file. "
                     + "Until then, changes to the configuration are not saved for a recovery")
+        case .unread:
+            Finding(
+                .attention, .settingsWithheld,
+                "the last saved settings may be in a part of the custody log that no holder has returned, "
+                    + "so no retention policy is applied, and the configuration is not saved for a recovery",
+                hint: "\(Wording.connectAll), and run `quloud repair`. If those holders are gone for good, "
+                    + "check your sets and their policies, then delete \(SafeText.line(file ?? "recovered-settings.toml"))"
+            )
         case .unknown:
             Finding(
                 .attention, .settingsUnsaved, "cannot check what a recovery would restore: \(name)",

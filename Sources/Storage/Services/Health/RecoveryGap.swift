@@ -11,6 +11,8 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
         case awaitingRestore
         /// A recovery has found a newer setting and not applied it.
         case withheld
+        /// A recovery could not read the last saved settings.
+        case unread
         /// It could not be checked.
         case unknown
     }
@@ -24,7 +26,7 @@ package struct RecoveryGap: Codable, Sendable, Equatable {
     package var remainder: RestoreRemainder?
     /// For `awaitingRestore`: a snapshot that a later source has brought. Backups by hand wait for it too.
     package var newer: NewerSnapshot?
-    /// For `withheld`: the file that has the newer settings.
+    /// For `withheld`: the file that has the newer settings. For `unread`: the file whose removal ends the wait.
     package var file: String?
 
     package init(

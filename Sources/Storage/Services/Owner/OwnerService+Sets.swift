@@ -76,7 +76,7 @@ extension OwnerService {
         else { return report }
         if !set.keep.isEmpty, sources.isUndecided.value(set.name) {
             let text =
-                "the retention policy was not applied, because a recovery has found other settings for this set; "
+                "the retention policy was not applied, because a recovery has left it in doubt; "
                 + "see `quloud status`"
             emit(.note(NoteReport(isWarning: true, text: text)))
             return report

@@ -16,13 +16,15 @@ package struct RestoreHold: Sendable {
         var outdated: Set<String> = []
         /// The ids of those snapshots, where this machine has backed up since, so that they need not be the newest.
         var arrived: Set<String> = []
+        /// Those of them that came with `recover --with-forgotten`.
+        var revived: Set<String> = []
         /// What `snapshot` was when this machine began to back up, if a further recovery has raised it since.
         var origin: UInt64?
     }
 
     /// The first line has the number, and each further line a set. After a tab, the first may have the outdated sets
     /// and the others a remainder, in JSON. Among the outdated sets, `@` marks the id of a snapshot,
-    /// and `/` the origin.
+    /// `@?` that of a revived one, and `/` the origin.
     let file: StateFile<State>
 
     package init(in directory: StateDirectory) {
@@ -39,11 +41,13 @@ package struct RestoreHold: Sendable {
                 State(
                     snapshot: $0, sets: Dictionary(sets, uniquingKeysWith: { $1 }),
                     outdated: Set(outdated ?? []).subtracting(marked).filter { $0 != origin },
-                    arrived: Set(marked.map { String($0.dropFirst()) }),
+                    arrived: Set(marked.map { String($0.drop(while: "@?".contains)) }),
+                    revived: Set(marked.filter { $0.hasPrefix("@?") }.map { String($0.dropFirst(2)) }),
                     origin: origin.flatMap { UInt64($0.dropFirst()) })
             }
         } encode: { hold in
-            let arrived = hold.outdated.isEmpty ? [] : hold.arrived.sorted().map { "@" + $0 }
+            let marked = hold.arrived.sorted().map { (hold.revived.contains($0) ? "@?" : "@") + $0 }
+            let arrived = hold.outdated.isEmpty ? [] : marked
             let details = hold.outdated.sorted() + arrived + [hold.origin.map { "/\($0)" }].compactMap(\.self)
             let first = try Self.line("\(hold.snapshot)", details.isEmpty ? nil : details)
             let lines = try hold.sets.sorted { $0.key < $1.key }.map { try Self.line($0.key, $0.value) }

@@ -37,8 +37,8 @@ package struct ForgetByRuleRequest: Operation {
         guard !ruled.isEmpty else { throw Self.noPolicy }
         if !isDry, let set = ruled.first(where: { owner.sources.isUndecided.value($0.name) }) {
             throw Failure(
-                .failed, "nothing was forgotten, because a recovery has found other settings for the set \(set.name)",
-                hint: "`quloud status` says how to choose between them")
+                .failed, "nothing was forgotten, because a recovery has left the policy of \(set.name) in doubt",
+                hint: "`quloud status` says how to settle that")
         }
         return ruled
     }

@@ -22,16 +22,20 @@ extension RestoreHold {
     /// The same for a further recovery, which may come after this machine has backed up its older files.
     /// - Parameters:
     ///   - known: the snapshots that the former catalog had, or had forgotten.
-    ///   - ownSince: when this machine began to back up, if the recovery brings back snapshots that it has pruned.
+    ///   - withForgotten: the recovery has brought back forgotten snapshots, which may be this machine's own.
+    ///   - recoveredAt: when this machine began to back up.
     /// - Returns: the snapshots that wait for a restore now.
-    package func holdForMissed(among all: [Snapshot], known: [Snapshot], ownSince: Timestamp? = nil) throws
-        -> [Snapshot]
-    {
+    package func holdForMissed(
+        among all: [Snapshot], known: [Snapshot], withForgotten: Bool, recoveredAt: Timestamp?
+    ) throws -> [NewerSnapshot] {
         // Without the file, no recovery has supplied this machine's files. Status names a damaged one.
         guard var state = try? file.read() else { return [] }
         let origin = state.origin ?? state.snapshot
-        let missed = Self.newest(among: MissedSnapshots(known: known, origin: origin, ownSince: ownSince).among(all))
+        let rule = MissedSnapshots(known: known, origin: origin, ownSince: withForgotten ? recoveredAt : nil)
+        var missed = Self.newest(among: rule.among(all))
         guard !missed.isEmpty else { return [] }
+        // This machine has restored nothing of a series that was forgotten whole, and may have no such set.
+        if withForgotten { missed.removeAll { found in !known.contains { $0.series == found.series } } }
         // The new number would otherwise undo the release of the sets that this machine has backed up.
         let held = try heldSets(among: known)
         state.sets = state.sets.filter { held.contains($0.key) }
@@ -39,11 +43,19 @@ extension RestoreHold {
             state.wait(for: snapshot.series, among: all)
             state.outdated.insert(snapshot.series.key)
             state.arrived.insert(snapshot.id.description)
+            if withForgotten { state.revived.insert(snapshot.id.description) }
         }
         if known.contains(where: { $0.number > origin }) { state.origin = origin }
         state.snapshot = all.map(\.number).max() ?? 0
         try file.write(state)
-        return missed
+        return try missed.map(newer)
+    }
+
+    /// What the owner is told of a snapshot that waits.
+    func newer(_ snapshot: Snapshot) throws -> NewerSnapshot {
+        var newer = NewerSnapshot(snapshot)
+        if try file.read()?.revived.contains(newer.snapshot) == true { newer.isRevived = true }
+        return newer
     }
 
     /// The snapshot that each outdated set or folder waits for, the oldest first.
@@ -66,8 +78,8 @@ extension RestoreHold {
     package func gaps(scheduled: [String], among snapshots: [Snapshot]) throws -> [RecoveryGap] {
         let (held, remainders) = (try heldSets(among: snapshots), try remainders())
         let unrestored = try unrestored(among: snapshots)
-        let outdated = unrestored.map { snapshot in
-            let newer = NewerSnapshot(snapshot)
+        let outdated = try unrestored.map { snapshot in
+            let newer = try newer(snapshot)
             var gap = RecoveryGap(.awaitingRestore, name: newer.backup)
             gap.remainder = remainders[snapshot.series.key] ?? nil
             gap.newer = newer
