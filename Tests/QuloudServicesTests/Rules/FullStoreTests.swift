@@ -335,9 +335,9 @@ import Testing
     }
 
     @Test func aPruneGivesTheListToAFriendWhoseQuotaIsUsedUp() async throws {
-        try await withStore(isBucket: false, friend: { $0.grantBytes = 2 << 20 }) { small in
+        // One small chunk overdraws this quota. With any of it left, the friend would get the next backup.
+        try await withStore(isBucket: false, friend: { $0.grantBytes = 50_000 }) { small in
             _ = try await small.backUp("/letters", 100_000, seed: 1)
-            _ = try await small.backUp("/films", 3_000_000, seed: 3)
             _ = try await small.backUp("/photos", 100_000, seed: 2)
             try #require(try await small.home.catalog.headKeepers().isEmpty)
             try await small.home.perform(PruneRequest(dropsUnfinished: true))
