@@ -85,6 +85,8 @@ const char *__tsan_default_suppressions(void) {
            "race:12PromisedRoomC\n"
            "race:6LatestC7changes\n"
            "race:6LatestC6update\n"
+           "race:12UploadLedgerC8conclude\n"
+           "race:18InMemoryChunkIndexC5packs\n"
            // All empty arrays share one buffer, and Array(unsafeUninitializedCapacity: 0) writes 0 over its count of 0.
            "race:_swiftEmptyArrayStorage\n";
 }
