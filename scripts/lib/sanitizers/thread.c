@@ -85,7 +85,8 @@ const char *__tsan_default_suppressions(void) {
            "race:12PromisedRoomC\n"
            "race:6LatestC7changes\n"
            "race:6LatestC6update\n"
-           "race:12UploadLedgerC8conclude\n"
+           // Sorting the Set<Int> that UploadLedger.begin returns.
+           "race:_copyCollectionToContiguousArrayys0dE0Vy7ElementQzGxSlRzlFShySiG_\n"
            "race:18InMemoryChunkIndexC5packs\n"
            // All empty arrays share one buffer, and Array(unsafeUninitializedCapacity: 0) writes 0 over its count of 0.
            "race:_swiftEmptyArrayStorage\n";
