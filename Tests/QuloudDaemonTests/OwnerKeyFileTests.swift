@@ -1,5 +1,7 @@
+import QuloudConfiguration
 import QuloudCore
 import QuloudCrypto
+import QuloudFiles
 import QuloudTestKit
 import Testing
 
@@ -17,6 +19,18 @@ import Testing
         #expect(try key.headKey == OwnerKeys(root: root).headKey)
         #expect(try key.opened(with: passphrase("correct horse"))?.root.constantTimeEquals(root) == true)
         #expect(try key.opened(with: passphrase("correct horsf")) == nil)
+    }
+
+    @Test func aCommandTakesThePassphraseOfTheService() throws {
+        let folder = try TestFolder()
+        let key = try #require(try LockedOwnerKey(Array(locked().utf8), path: "owner.key"))
+        var source = PassphraseSource(Configuration(), environment: [:])
+        source.stored = folder.path + "/quloud.passphrase"
+        #expect(source.openingAsService(key) == nil)
+        try KeyFile.write(Array("the next one\n".utf8), to: Array(source.stored.utf8))
+        #expect(source.openingAsService(key) == nil)
+        try KeyFile.write(Array("correct horse\n".utf8), to: Array(source.stored.utf8), replacing: true)
+        #expect(try source.unlocking(key, path: "owner.key").root.constantTimeEquals(root))
     }
 
     /// Neither weakened nor torn.

@@ -12,6 +12,8 @@ struct PassphraseSource: Sendable {
 
     /// A file with the passphrase in it; nil without one.
     let file: String?
+    /// Where systemd takes the credential from. Root's commands open the key themselves, outside the service.
+    var stored = "/etc/credstore/\(Self.credential)"
 
     init(_ configuration: Configuration, environment: [String: String] = Environment.all()) {
         if !configuration.owner.passphraseFile.isEmpty {
@@ -35,9 +37,10 @@ struct PassphraseSource: Sendable {
             }
             return opened
         }
+        if let opened = openingAsService(key) { return opened }
         let hint =
-            "set [owner] passphrase_file, or give the service a systemd credential: "
-            + "LoadCredential=\(Self.credential):FILE"
+            "put it in \(stored) with mode 0600, where the packaged service and root's commands find it, "
+            + "or set [owner] passphrase_file"
         for _ in 0..<3 {
             let typed = try Self.ask(
                 "passphrase for \(path): ", for: "the passphrase for owner.key", else: .wrongKey, hint: hint)
@@ -47,6 +50,9 @@ struct PassphraseSource: Sendable {
             .wrongKey, "wrong passphrase for \(path)",
             hint: "if you have lost it, run `quloud recover` to recreate the key from your recovery phrase")
     }
+
+    /// Nil without access to the service's passphrase, or if that is another: of a second node, or the next one.
+    func openingAsService(_ key: LockedOwnerKey) -> OwnerKeyFile.Opened? { try? Self.open(key, with: stored) }
 
     /// A key that an older version locked from a file with a byte order mark has the mark in its passphrase.
     private static func open(_ key: LockedOwnerKey, with file: String) throws -> OwnerKeyFile.Opened? {
