@@ -5,11 +5,11 @@ from pathlib import Path
 
 from extended import bucket
 from extended.network import do, do_all
-from fabric import noise, scratch
+from fabric import Wrong, noise, scratch, until
 from stored import DONE
 from stores import web
 from story import PASSWORD
-from surface import metrics
+from surface import metrics, seen
 
 from . import upkeep
 from .reports import status
@@ -85,16 +85,33 @@ def replacement(net, browser):
     browser.ask("POST", "stores/remove", name="big", password=PASSWORD)
 
 
+# What the record calls a command, its words, and its exit statuses.
+TROUBLE = (
+    ("drill --recovery that fails", "drill --recovery cloud --light", (4,)),
+    ("audit of a bucket that fails", "audit", (3,)),
+    ("stores with a failing check", "stores", (0, 3)),
+    ("status with a failing check", "status", (3,)),
+)
+
+
+def answers_in_trouble(node):
+    """Nothing if the node has written history meanwhile: the bucket cannot catch up, and is then not rehearsed."""
+    upkeep.await_saved(node)
+    bucket.s3.faults[:] = [["GET", "list-type", 1000, "400:InvalidRequest"]]
+    answers = [(node.all(*line.split(), ok=None), node.status) for _, line, _ in TROUBLE]
+    is_current = all(one["isCurrent"] for one in node.all("stores", ok=(0, 3)) if one["name"] == "cloud")
+    bucket.s3.faults.clear()
+    return answers if is_current else None
+
+
 def trouble(net, _browser):
     """The bucket refuses its listing."""
     node = net["solo"]
-    upkeep.await_saved(node)
-    bucket.s3.faults[:] = [["GET", "list-type", 1000, "400:InvalidRequest"]]
-    do(node, "drill --recovery cloud --light", "drill --recovery that fails", ok=(4,))
-    do(node, "audit", "audit of a bucket that fails", ok=(3,))
-    do_all(node, "stores", "stores with a failing check", ok=(0, 3))
-    status(node, "status with a failing check")
-    bucket.s3.faults.clear()
+    answers = until("the bucket stays up to date", lambda: answers_in_trouble(node), seconds=300)
+    for (what, line, expected), (found, code) in zip(TROUBLE, answers, strict=True):
+        if code not in expected:
+            raise Wrong(f"solo: quloud {line} ends with {code}: {found}")
+        seen(what, code, found)
 
 
 def fix(net):
