@@ -28,7 +28,7 @@ FAILURE = re.compile(r"^FAILED.*(?:\n +.*)*", re.MULTILINE)
 IS_LONG_FORM = os.environ.get("QULOUD_TEST_FORM") != "short"
 # The lifetime story shares the cores with five others.
 TIME_LIMIT = (90 if IS_LONG_FORM else 45) * 60
-SHORT_RECORDS = "db7b956.tar.gz", "db7b956-stores.tar.gz", "db7b956.txt"
+SHORT_RECORDS = "db7b956.tar.gz", "0fd070a-destinations.tar.gz", "0fd070a.txt"
 OTHER_SUITES = {
     "MigrationTests": "Migration/migration.py", "PackageTests": "Package/bundling.py", "ImageTests": "Package/image.py",
     "ImageNameTests": "Package/image_names.py", "MailTests": "Text/mail.py", "UserTextStory": "Text/user_text.py",
