@@ -26,11 +26,15 @@ import Testing
         let key = try #require(try LockedOwnerKey(Array(locked().utf8), path: "owner.key"))
         var source = PassphraseSource(Configuration(), environment: [:])
         source.stored = folder.path + "/quloud.passphrase"
-        #expect(source.openingAsService(key) == nil)
+        let file = OwnerKeyFile(path: folder.path + "/owner.key")
+        try KeyFile.write(Array(key.text.utf8), to: Array(file.path.utf8))
+        #expect(try source.openingAsService(key, path: file.path) == nil)
         try KeyFile.write(Array("the next one\n".utf8), to: Array(source.stored.utf8))
-        #expect(source.openingAsService(key) == nil)
+        #expect(throws: Failure.self) { try source.openingAsService(key, path: file.path) }
+        #expect(try !source.isOpenedAsService(file))
         try KeyFile.write(Array("correct horse\n".utf8), to: Array(source.stored.utf8), replacing: true)
-        #expect(try source.unlocking(key, path: "owner.key").root.constantTimeEquals(root))
+        try #require(try source.isOpenedAsService(file))
+        #expect(try source.unlocking(key, path: file.path).root.constantTimeEquals(root))
     }
 
     /// Neither weakened nor torn.

@@ -117,6 +117,16 @@ def is_upgraded(machine, package, documents):
     check(machine.does("quloud snapshots --json").count("\n") == 1, "what was there before is there")
 
 
+def changes_passphrase(machine):
+    stored = "/etc/credstore/quloud.passphrase"
+    said = machine.does("umask 077; echo 'another long passphrase' >/root/next; quloud key passphrase --new-file /root/next")
+    check(f"{stored} still has the old passphrase" in said, "a new passphrase warns of the service's old one")
+    said = machine.does("quloud restore latest --to /srv/restored", status=12)
+    check(f"{stored} does not unlock" in said, "a restore says what is wrong with that one")
+    machine.does(f"mv /root/next {stored} && systemctl restart quloud")
+    machine.does_at_last("quloud audit")
+
+
 def runs_its_broker(hub):
     """The bundled server, although Debian's may be installed, too."""
     bundled = "/usr/lib/quloud/nats-server"
@@ -195,6 +205,7 @@ def play(start, package, older):
     for machine in machines:
         is_upgraded(machine, package, documents)
         restores(machine, documents, machine.root / documents)
+    changes_passphrase(garden)
     runs_its_broker(hub)
     hook_runs(garden)
     original = (hub.root / documents).rename(hub.root.parent / "originals")

@@ -66,9 +66,11 @@ package enum QuloudNode {
     /// Locks the owner's key with a passphrase, or another one; with none, opens it.
     ///
     /// - Parameter path: a file with the new one; asks for it on the terminal without.
+    /// - Returns: the service's credential, if that opened the key before and no longer does.
+    @discardableResult
     package static func lockOwnerKey(
         _ configuration: Configuration, newPassphraseIn path: String?, removes: Bool
-    ) async throws {
+    ) async throws -> String? {
         let directory = configuration.directory
         try directory.requireNode()
         try await RootKeys(directory).settle { _ in }
@@ -76,11 +78,15 @@ package enum QuloudNode {
         let lock = directory.daemon.isThere ? nil : try DirectoryLock(Array(directory.path.utf8))
         defer { lock?.close() }
         let file = OwnerKeyFile(path: directory.ownerKey)
-        let root = try await file.open(PassphraseSource(configuration)).root
-        try await OwnerKeyFile.pool.run {
+        let source = PassphraseSource(configuration)
+        let root = try await file.open(source).root
+        return try await OwnerKeyFile.pool.run { () throws -> String? in
+            let wasStored = try source.isOpenedAsService(file)
             let lock = removes ? nil : try OwnerKeyFile.Lock(PassphraseSource.new(in: path))
             try file.write(root, lock: lock, replacing: true)
-            try PassphraseSource(configuration).check(file)
+            try source.check(file)
+            guard wasStored, !removes, try !source.isOpenedAsService(file) else { return nil }
+            return source.stored
         }
     }
 

@@ -29,18 +29,15 @@ struct PassphraseSource: Sendable {
 
     /// Blocks.
     func unlocking(_ key: LockedOwnerKey, path: String) throws -> OwnerKeyFile.Opened {
-        if let file {
-            guard let opened = try Self.open(key, with: file) else {
-                throw Failure(
-                    .wrongKey, "the passphrase in \(file) does not unlock \(path)",
-                    hint: "put the correct passphrase in that file")
-            }
-            return opened
+        if let file { return try Self.unlocking(key, path: path, with: file) }
+        var hint =
+            "set [owner] passphrase_file, or the systemd credential \(Self.credential), which the packaged service "
+            + "and root's commands take from \(stored)"
+        // That passphrase may be another node's, or the next one, so the terminal still gets its turn.
+        do { if let opened = try openingAsService(key, path: path) { return opened } } catch {
+            let failure = Failure(explaining: error)
+            hint = "\(failure.message); \(failure.hint ?? hint)"
         }
-        if let opened = openingAsService(key) { return opened }
-        let hint =
-            "put it in \(stored) with mode 0600, where the packaged service and root's commands find it, "
-            + "or set [owner] passphrase_file"
         for _ in 0..<3 {
             let typed = try Self.ask(
                 "passphrase for \(path): ", for: "the passphrase for owner.key", else: .wrongKey, hint: hint)
@@ -51,8 +48,29 @@ struct PassphraseSource: Sendable {
             hint: "if you have lost it, run `quloud recover` to recreate the key from your recovery phrase")
     }
 
-    /// Nil without access to the service's passphrase, or if that is another: of a second node, or the next one.
-    func openingAsService(_ key: LockedOwnerKey) -> OwnerKeyFile.Opened? { try? Self.open(key, with: stored) }
+    /// Nil if the service has no passphrase that this user may see.
+    func openingAsService(_ key: LockedOwnerKey, path: String) throws -> OwnerKeyFile.Opened? {
+        guard (try? BoundedFile.exists(stored)) == true else { return nil }
+        return try Self.unlocking(key, path: path, with: stored)
+    }
+
+    /// Whether the service starts with the stored passphrase. Blocks.
+    func isOpenedAsService(_ key: OwnerKeyFile) throws -> Bool {
+        guard file == nil, let locked = try LockedOwnerKey(KeyFile.read(Array(key.path.utf8)), path: key.path) else {
+            return false
+        }
+        return (try? openingAsService(locked, path: key.path)) != nil
+    }
+
+    private static func unlocking(_ key: LockedOwnerKey, path: String, with file: String) throws -> OwnerKeyFile.Opened
+    {
+        guard let opened = try open(key, with: file) else {
+            throw Failure(
+                .wrongKey, "the passphrase in \(file) does not unlock \(path)",
+                hint: "put the correct passphrase in that file")
+        }
+        return opened
+    }
 
     /// A key that an older version locked from a file with a byte order mark has the mark in its passphrase.
     private static func open(_ key: LockedOwnerKey, with file: String) throws -> OwnerKeyFile.Opened? {
