@@ -157,6 +157,8 @@ class Life:
         self.user.press("Sign out")
         self.user.sees("Forgot the password")
         expect("documents" not in self.user.text(), "the LAN sees nothing without signing in")
+        # A poll that was under way gets a 401, and draws the form once more.
+        self.user.open(f"https://{self.hub.address}:7856/#/settings")
         self.user.type("Password", PASSWORD)
         self.user.press("Sign in")
         self.user.sees("Versions")

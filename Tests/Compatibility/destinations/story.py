@@ -116,7 +116,7 @@ def in_place(fixture, program, old):
             net,
             has,
             ("the sets have their names and destinations, and their snapshots come back", sets.check),
-            ("every copy in the disk, the bucket and the remote is proved", lambda net: solo.prove(net, upkeep.STORES)),
+            ("every copy in the disk, the bucket and the remote is proved", upkeep.prove),
             ("the channel has its secrets", saved_files.check_channel),
             ("the replacement of the disk comes to its end", upkeep.finish_replacement),
             ("the file cache gives large files their content", cache.check),

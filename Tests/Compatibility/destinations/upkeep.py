@@ -97,6 +97,17 @@ def await_saved(node):
     until("the stores have the settings", is_saved)
 
 
+def prove(net):
+    """The node saves its moved settings at its start. It is paused, so a store that opens later needs a repair for them."""
+    node = net["solo"]
+    # First, so that the repair hides no loss.
+    for name in STORES:
+        report = node.one("audit", "--node", name, ok=(0, 3))
+        same(f"the audit of {name} proves everything ({report})", 0 < report["valid"] == report["challenged"], True)
+    node.run("repair")
+    solo.prove(net, STORES)
+
+
 def await_widening(node):
     """During the replacement, what went to the old disk goes to both."""
     def is_widened():

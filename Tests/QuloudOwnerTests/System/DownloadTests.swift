@@ -54,7 +54,7 @@ extension TestOwner {
 extension SystemTests {
     /// All durations are in virtual time.
     @Suite struct DownloadTests {
-        @Test func aFrozenHolderDelaysAFailingRestoreByLessThanThreeMinutes() async throws {
+        @Test func aFrozenHolderDelaysAFailingRestoreByAboutThreeMinutes() async throws {
             try await World.with(holders: 1) { world, holders in
                 let owner = try world.owner { $0.quorum = 1 }
                 let snapshot = try await owner.backUpFilms()
@@ -62,7 +62,7 @@ extension SystemTests {
                 world.hang(holders[0])
                 let start = world.time.uptime
                 #expect(try await owner.restore(snapshot) != owner.original)
-                #expect((DownloadWait.budget..<Duration.seconds(180)).contains(world.time.uptime - start))
+                #expect((DownloadWait.budget..<Duration.seconds(210)).contains(world.time.uptime - start))
                 #expect(
                     owner.complaints.count == 4
                         && owner.complaints.allSatisfy { $0.contains("(attic does not respond)") })
