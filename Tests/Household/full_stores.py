@@ -1,6 +1,5 @@
 """A disk without a free byte, a bucket at its cap, and a friend whose disk is full."""
 
-import errno
 import os
 import shlex
 
@@ -33,17 +32,12 @@ def expect_restores(machine, snapshot, file, original=None):
 
 
 def fill(disk, leaving=0):
-    """Another program takes the disk's space. Returns its file."""
+    """Another user's program takes the disk's space. Returns its file."""
     filler = disk.path / "filler"
     with open(filler, "ab", buffering=0) as file:
-        for size in 1 << 20, 1 << 10:
-            try:
-                while True:
-                    os.posix_fallocate(file.fileno(), os.fstat(file.fileno()).st_size, size)
-            except OSError as error:
-                if error.errno != errno.ENOSPC:
-                    raise
-        expect(os.statvfs(disk.path).f_bavail == 0, "the disk has no free block")
+        # Not until a write fails: root would take ext4's reserved blocks too, and what the node frees would refill those.
+        while (room := os.statvfs(disk.path)).f_bavail:
+            os.posix_fallocate(file.fileno(), os.fstat(file.fileno()).st_size, min(1 << 20, room.f_bavail * room.f_frsize))
         while leaving and (room := os.statvfs(disk.path)).f_bavail * room.f_frsize < leaving:
             file.truncate(os.fstat(file.fileno()).st_size - MB)
     return filler
