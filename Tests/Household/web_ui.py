@@ -18,6 +18,15 @@ place = "{0}", 7856
 pem = ssl.get_server_certificate(place)
 ssl.create_default_context(cadata=pem).wrap_socket(socket.create_connection(place), server_hostname=place[0])
 print(hashlib.sha256(ssl.PEM_cert_to_DER_cert(pem)).hexdigest())'"""
+# A poll is answered with 401 just after signing out. Collects the password fields that the page then draws.
+REFUSED_POLL = """{
+  const send = fetch;
+  window.fetch = (route, options) => send(route, options).finally(() => route.endsWith("/leave") && dispatchEvent(new Event("signedout")));
+  window.signInForms = new Set();
+  new MutationObserver(() => document.querySelectorAll("input[name=password]").forEach((one) => signInForms.add(one)))
+    .observe(document.body, { childList: true, subtree: true });
+  true;
+}"""
 
 
 def story(internet):
@@ -154,14 +163,14 @@ class Life:
         self.user.confirm()
         expect(self.user.words() == self.phrases["hub"], "the phrase is shown again, for the password")
         self.user.press("Cancel")
+        self.user.ask(REFUSED_POLL)
         self.user.press("Sign out")
         self.user.sees("Forgot the password")
         expect("documents" not in self.user.text(), "the LAN sees nothing without signing in")
-        # A poll that was under way gets a 401, and draws the form once more.
-        self.user.open(f"https://{self.hub.address}:7856/#/settings")
         self.user.type("Password", PASSWORD)
         self.user.press("Sign in")
         self.user.sees("Versions")
+        expect(self.user.ask("signInForms.size") == 1, "signing out asks for the password once")
 
     def a_file_that_failed_is_named(self):
         broken = self.garden.path(f"{DOCUMENTS}/broken")

@@ -33,6 +33,7 @@ const SECTIONS = /** @type {const} */ (["overview", "backups", "restore", "frien
 const main = h("main");
 const outage = h("div.outage", { role: "alert" });
 let turn = 0;
+let sessionChanges = 0;
 
 /** @type {(name: string) => string} */
 function titled(name) {
@@ -85,11 +86,11 @@ async function draw(isNew) {
 
 /** @type {() => Child} */
 function frame() {
-  const signOut = async () => {
+  const signOut = () => changeSession(async () => {
     await post("leave");
     keepKey(null);
     await begin();
-  };
+  });
   const links = SECTIONS.map((name) => h("a", { href: address(name) }, icon(name), h("span", {}, titled(name))));
   return h("div.frame", {},
     button("Skip to the content", () => main.querySelector("h1")?.focus(), { class: "skip" }),
@@ -147,8 +148,22 @@ async function poll() {
   }
 }
 
-/** @type {() => Promise<void>} */
+/** @type {(change: () => Promise<void>) => Promise<void>} */
+async function changeSession(change) {
+  sessionChanges++;
+  await change().finally(() => sessionChanges--);
+}
+
+/**
+ * Every request that is under way learns that the session has ended, and drawing the form again would empty it.
+ * @type {() => Promise<void>}
+ */
 async function checkSession() {
+  if (!sessionChanges) await changeSession(followSession);
+}
+
+/** @type {() => Promise<void>} */
+async function followSession() {
   const was = access.isSignedIn;
   await loadAccess();
   if (!was || access.isSignedIn) return;
