@@ -34,6 +34,19 @@ import Testing
         #expect(!HostChange(adding: ["shed"], to: status(three)).isFormed(status(four, offline: "shed")))
     }
 
+    @Test func onlyServersWithNothingInTheirWayAreStuck() {
+        let change = HostChange(adding: ["garden", "attic"], to: status(["hub"]))
+        var leaderless = status(three)
+        (leaderless.isWorking, leaderless.replicas) = (false, 0)
+        for index in leaderless.hosts.indices { leaderless.hosts[index].state = .behind }
+        #expect(change.isStuck(leaderless))
+        var blocked = leaderless
+        blocked.hosts[2].problem = "no route to garden"
+        #expect(!change.isStuck(blocked))
+        #expect(!change.isStuck(status(three, offline: "attic")))
+        #expect(!change.isStuck(status(three)))
+    }
+
     @Test func aRemovalWaitsOnlyForTheHostsThatRemain() {
         let change = HostChange(adding: [], to: status(four + ["barn"]))
         #expect(!change.isComplete(status(four, offline: "attic")))

@@ -20,6 +20,13 @@ package struct HostChange {
         isFormed(status) && absent(status).isDisjoint(with: running)
     }
 
+    /// Nothing is in the way, yet there is no cluster. A server of nats-server 2.9 that starts just after the first
+    /// election may never learn of the leader.
+    package func isStuck(_ status: HubStatus) -> Bool {
+        let allRun = status.hosts.allSatisfy { [.online, .behind].contains($0.state) && $0.problem == nil }
+        return status.isCluster && allRun && !isFormed(status)
+    }
+
     private func absent(_ status: HubStatus) -> Set<String> {
         Set(status.hosts.filter { $0.state != .online }.map(\.name))
     }

@@ -12,6 +12,7 @@ package struct ChangeHostsRequest: Operation {
     package init(_ names: [String], removes: Bool) { (self.names, self.removes) = (names, removes) }
 
     private static let patience: Duration = .seconds(75)
+    private static let restartsMax = 2
 
     package func run(in node: NodeServices, emit: @escaping Emit) async throws -> HubStatus {
         let (hosting, cluster) = (try node.requiredHosting(), try node.requiredCluster())
@@ -37,8 +38,9 @@ package struct ChangeHostsRequest: Operation {
         try await cluster.choose(coHosts)
         let text = "restarting the broker on \(Wording.count(coHosts.count + 1, "host")); running work waits for it"
         emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+        let change = HostChange(adding: removes ? [] : names, to: status)
         do {
-            return try await confirm(HostChange(adding: removes ? [] : names, to: status), hosting, cluster.time)
+            return try await confirm(change, hosting, cluster, emit)
         } catch  where !removes {
             try await cluster.revert(to: before)
             throw error
@@ -74,21 +76,33 @@ package struct ChangeHostsRequest: Operation {
         return offer
     }
 
-    private func confirm(_ change: HostChange, _ hosting: Hosting, _ time: any TimeSource) async throws -> HubStatus {
+    private func confirm(
+        _ change: HostChange, _ hosting: Hosting, _ cluster: ClusterService, _ emit: Emit
+    ) async throws -> HubStatus {
+        var status = try await outcome(of: change, hosting, cluster.time)
+        for _ in 0..<Self.restartsMax where change.isStuck(status) {
+            let text = "all servers run, but have not formed the cluster; restarting them"
+            emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
+            try await cluster.revert(to: cluster.list)
+            status = try await outcome(of: change, hosting, cluster.time)
+        }
+        if removes || change.isFormed(status) { return status }
+        let absent = status.hosts.filter { $0.state != .online }
+        throw Failure(
+            .failed,
+            ["the cluster did not form, so the broker keeps its previous hosts"]
+                + absent.map { "\($0.name) at \($0.address): \($0.problem ?? "did not join")" },
+            hint: "all hosts must reach each co-host's broker port and route port (4222 and "
+                + "\(CoHostAddress.usualRoutePort) by default); check addresses and firewalls")
+    }
+
+    /// The status once the change is complete, or when the time is up.
+    private func outcome(of change: HostChange, _ hosting: Hosting, _ time: any TimeSource) async throws -> HubStatus {
         let end = time.uptime + Self.patience
         while true {
             try await time.sleep(for: .seconds(1))
             let status = await hosting.status(isFresh: true)
-            if change.isComplete(status) { return status }
-            guard time.uptime >= end else { continue }
-            if removes || change.isFormed(status) { return status }
-            let absent = status.hosts.filter { $0.state != .online }
-            throw Failure(
-                .failed,
-                ["the cluster did not form, so the broker keeps its previous hosts"]
-                    + absent.map { "\($0.name) at \($0.address): \($0.problem ?? "did not join")" },
-                hint: "all hosts must reach each co-host's broker port and route port (4222 and "
-                    + "\(CoHostAddress.usualRoutePort) by default); check addresses and firewalls")
+            if change.isComplete(status) || time.uptime >= end { return status }
         }
     }
 }
