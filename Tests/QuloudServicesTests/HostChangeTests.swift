@@ -47,6 +47,14 @@ import Testing
         #expect(!change.isStuck(status(three)))
     }
 
+    @Test func aFirewallIsBlamedOnlyIfAHostIsOutOfReach() {
+        let change = HostChange(adding: ["garden", "attic"], to: status(["hub"]))
+        var leaderless = status(three)
+        (leaderless.isWorking, leaderless.replicas) = (false, 0)
+        #expect(change.failure(leaderless).hint?.contains("try again") == true)
+        #expect(change.failure(status(three, offline: "attic")).hint?.contains("firewalls") == true)
+    }
+
     @Test func aRemovalWaitsOnlyForTheHostsThatRemain() {
         let change = HostChange(adding: [], to: status(four + ["barn"]))
         #expect(!change.isComplete(status(four, offline: "attic")))

@@ -75,6 +75,11 @@ package actor ClusterService {
         try await adopt(CoHostList(earlier.chosen, generation: entropy.bytes32()))
     }
 
+    /// Starts every server again, with the same hosts and empty stores.
+    package func restart() async throws {
+        try await revert(to: list)
+    }
+
     /// Call it after the members have changed.
     package func followMembers() async throws {
         let members = await hub.list

@@ -27,6 +27,21 @@ package struct HostChange {
         return status.isCluster && allRun && !isFormed(status)
     }
 
+    /// What to tell the user when the change is taken back.
+    package func failure(_ status: HubStatus) -> Failure {
+        let summary = "the cluster did not form, so the broker keeps its previous hosts"
+        if isStuck(status) {
+            return Failure(
+                .failed, [summary, "all servers ran, and none reported a problem"],
+                hint: "try again when the hosts are less busy; if they run nats-server 2.9, install a later version")
+        }
+        let missing = status.hosts.filter { $0.state != .online }
+        return Failure(
+            .failed, [summary] + missing.map { "\($0.name) at \($0.address): \($0.problem ?? "did not join")" },
+            hint: "all hosts must reach each co-host's broker port and route port (4222 and "
+                + "\(CoHostAddress.usualRoutePort) by default); check addresses and firewalls")
+    }
+
     private func absent(_ status: HubStatus) -> Set<String> {
         Set(status.hosts.filter { $0.state != .online }.map(\.name))
     }

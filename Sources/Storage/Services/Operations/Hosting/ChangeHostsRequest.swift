@@ -83,17 +83,11 @@ package struct ChangeHostsRequest: Operation {
         for _ in 0..<Self.restartsMax where change.isStuck(status) {
             let text = "all servers run, but have not formed the cluster; restarting them"
             emit(.note(NoteReport(isWarning: false, isNews: true, text: text)))
-            try await cluster.revert(to: cluster.list)
+            try await cluster.restart()
             status = try await outcome(of: change, hosting, cluster.time)
         }
         if removes || change.isFormed(status) { return status }
-        let absent = status.hosts.filter { $0.state != .online }
-        throw Failure(
-            .failed,
-            ["the cluster did not form, so the broker keeps its previous hosts"]
-                + absent.map { "\($0.name) at \($0.address): \($0.problem ?? "did not join")" },
-            hint: "all hosts must reach each co-host's broker port and route port (4222 and "
-                + "\(CoHostAddress.usualRoutePort) by default); check addresses and firewalls")
+        throw change.failure(status)
     }
 
     /// The status once the change is complete, or when the time is up.
