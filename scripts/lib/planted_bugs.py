@@ -38,19 +38,20 @@ class Bug:
         return self.script == "scripts/simulate"
 
     @property
-    def is_table(self) -> bool:
-        return "--destinations" in self.arguments or "--sources" in self.arguments
+    def has_fixed_cases(self) -> bool:
+        """Whether the arguments say all that runs, so that there is no seed to search for."""
+        return any(mode in self.arguments for mode in ("--destinations", "--sources", "--quiet"))
 
     @property
     def search(self) -> list[str]:
         """The simulator's arguments that stop it at the first seed with the bug."""
-        if "--members" in self.arguments or self.is_table:
+        if "--members" in self.arguments or self.has_fixed_cases:
             return self.arguments
         return [*self.arguments, "--jobs", "1", "--until", self.expected]
 
     def replay(self, output: str) -> list[str] | None:
         """The simulator's arguments that run again what has failed in this output."""
-        if self.is_table:
+        if self.has_fixed_cases:
             return self.arguments
         found = re.search(rf"seed (\d+)\W+{self.expected}", output)
         if not found:
