@@ -17,6 +17,7 @@ quloud_test_packages+=(bindfs squashfs-tools btrfs-progs)
 quloud_test_packages+=(libarchive-tools rclone)
 # Stores through rclone. The servers are only unpacked, and need the libraries.
 quloud_test_packages+=(openssh-client libwrap0 libxxhash0)
+[[ $(cat /etc/debian_version 2>/dev/null) != 13.* ]] || quloud_test_packages+=(libwtmpdb0)
 # The household suite: routers, and the restrictions of the packaged service.
 quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3 strace)
 # Lines with a delay.
