@@ -19,7 +19,7 @@ quloud_test_packages+=(libarchive-tools rclone)
 quloud_test_packages+=(openssh-client libwrap0 libxxhash0)
 [[ $(cat /etc/debian_version 2>/dev/null) != 13.* ]] || quloud_test_packages+=(libwtmpdb0)
 # The household suite: routers, and the restrictions of the packaged service.
-quloud_test_packages+=(python3-seccomp nftables util-linux systemd sqlite3 strace)
+quloud_test_packages+=(python3-seccomp nftables util-linux procps systemd sqlite3 strace)
 # Lines with a delay.
 quloud_test_packages+=(vde-switch vde-wirefilter)
 # Sources and mail: programs without a service. PostgreSQL's server is only unpacked, and needs the libraries.
