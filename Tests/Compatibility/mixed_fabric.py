@@ -108,7 +108,7 @@ def recover_host(lost, others, destroyed):
         recovery.result()
     fabric.modest(host)
     host.start()
-    if host.program == NEW:
+    if announced(host.program) == announced(NEW):
         # Its machine had the host's backups too, and will never answer.
         host.one("recover", "--without", destroyed.name)
     until("the members are back", lambda: host.run("heal").returncode == 0)
